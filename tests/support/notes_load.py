@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import itertools
 import json
-import subprocess
+import tempfile
 import time
 import uuid
 from collections.abc import Iterable, Sequence
@@ -71,14 +71,18 @@ class NotesLoad:
         self._lab = lab
 
     def __enter__(self) -> NotesLoad:
-        self._process = self._lab.popen("world", self._command, stdout=subprocess.PIPE, text=True)
+        # A full pipe would stop the load.
+        self._output = tempfile.TemporaryFile("w+")
+        self._process = self._lab.popen("world", self._command, stdout=self._output)
         return self
 
     def __exit__(self, kind: type[BaseException] | None, error: object, trace: TracebackType | None) -> None:
         time.sleep(1)
         self._lab.run("world", ["pkill", "-f", "/notes/"])
-        printed, _ = self._process.communicate(timeout=30)
-        lines = [line for line in printed.splitlines() if line.endswith("]")]
+        self._process.communicate(timeout=30)
+        with self._output as output:
+            output.seek(0)
+            lines = [line for line in output.read().splitlines() if line.endswith("]")]
         self.notes = [Note(*json.loads(line)) for line in lines]
 
     @property
