@@ -117,9 +117,11 @@ def measure_release(_lab: Lab) -> Figures:
 
 
 def measure_status(_lab: Lab) -> Figures:
-    """`tandem status`."""
+    """The commands that only read."""
     # It also fails while alerts fire.
-    return {"`tandem status`": f"{run('status', [TANDEM, 'status'], accepted=(0, 2)):.1f} s"}
+    seconds = [run("status", [TANDEM, "status"], accepted=(0, 2))]
+    seconds += [run(verb, [TANDEM, verb, RELEASED]) for verb in ("ps", "logs")]
+    return {"`tandem status`, `ps`, `logs`": f"{', '.join(f'{one:.1f}' for one in seconds)} s"}
 
 
 def measure_idle(lab: Lab) -> Figures:
