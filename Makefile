@@ -85,7 +85,7 @@ molecule: setup ## Test the roles on separate hosts; one of them with ROLE=name
 	@$(PYTEST) tests/roles -v -s $(if $(ROLE),-k 'test_role[$(ROLE)]')
 
 .PHONY: vm-test
-vm-test: setup packages ## Without the lab, on emulated virtual machines (hours): the platform in 1 and 2 GiB of memory, kernel parameters, limits, a reboot; some with TESTS="platform"
+vm-test: setup packages ## On emulated virtual machines: the platform in 1 and 2 GiB of memory (half an hour), kernel parameters, limits, a reboot (hours); some with TESTS="platform"
 	@command -v qemu-system-x86_64 >/dev/null || tools/install-packages.sh / qemu-system-x86
 	@$(PYTEST) tests/vm -v -s $(if $(TESTS),-k '$(subst $(space), or ,$(strip $(TESTS)))')
 

@@ -1,117 +1,80 @@
-"""The platform of one host in 1 GiB of memory, and with metrics, logs and alerts in 2 GiB: `make vm-test`."""
+"""The platform of one host in 1 GiB of memory, and with metrics, logs and alerts in 2 GiB: `make vm-test`.
+
+It is deployed on a host of the lab that may use as much memory. Then a virtual machine, which has a kernel of its own,
+starts with a copy of that host's disk.
+"""
 
 from __future__ import annotations
 
 import re
 
 import pytest
-import yaml
 
-from packages import places
+from lab import Lab
 from tandem_cli.hosts import OBSERVABILITY_MIB
-from tests.support.log_archive import served
-from tests.support.playbook import ROOT, playbook
-from tests.vm.machine import ADDRESS, Machine
+from tests.support.playbook import ROOT, observe, playbook
+from tests.vm.machine import Machine
+from tests.vm.memory import limited
 
-NAME = "shop.example.org"
-REST_SECONDS = 300
-# Each line is a problem with memory.
-OUT_OF_MEMORY = "journalctl --no-pager --quiet --grep 'oom-kill|Out of memory|Cannot allocate memory'"
+INVENTORY = ROOT / "inventories/lab-one"
+REST_SECONDS = 30
+# An emulated processor is slow.
+PATIENCE = ("-e", "platform_timeouts=wide", "-e", "service_start_seconds=1800")
+RUNNING = "systemctl list-units --type=service --state=running --plain --no-legend 'tandem-*' | cut -d' ' -f1"
+# Each line is a problem with memory. With the brackets, it does not find what sudo logs about itself.
+OUT_OF_MEMORY = "journalctl --no-pager --quiet --grep '[o]om-kill|[O]ut of memory|[C]annot allocate memory'"
 
 
 @pytest.fixture(scope="module")
-def machine(tmp_path_factory):
-    """A virtual machine with the platform's packages, which is not started yet."""
-    machine = Machine(tmp_path_factory.mktemp("vm"))
-    machine.build(with_packages=True)
+def lab():
+    """The lab with one new host, which is not deployed yet."""
+    found = Lab([INVENTORY / "hosts.yml"])
+    hosts = found.reset(with_packages=True)
+    yield found
+    found.forget(*hosts)
+
+
+@pytest.mark.parametrize(("memory_mib", "observability"), [(1024, False), (2048, True)])
+def test_the_platform_has_enough_memory(lab, tmp_path, memory_mib, observability):
+    """The second run adds metrics, logs and alerts to the same host, after it got more memory."""
+    (host,) = lab.inventories()[0].hosts
+    lab.up()
+    observe(observability)
+    with limited(host.name, memory_mib):
+        done = playbook("site.yml", *PATIENCE, inventory=str(INVENTORY), log=tmp_path / "deployment.log")
+        assert done.rc == 0, done.output[-4000:]
+        # Its verification starts a second Postgres.
+        lab.run(host.name, ["systemctl", "start", "tandem-backup"], timeout=600, check=True)
+    print(f"{memory_mib} MiB: the deployment took {done.seconds:.0f} s")
+    units = lab.run(host.name, RUNNING, check=True).stdout.split()
+    lab.stop(host.name)
+    machine = Machine(tmp_path, host)
+    machine.build()
+    machine.start(memory_mib)
     try:
-        yield machine
+        print(f"the boot took {machine.wait():.0f} s")
+        assert (memory(machine)["MemTotal"] >= OBSERVABILITY_MIB) == observability
+        serves(machine, host, lab.env()["public_names"][0])
+        assert units and set(units) <= set(machine.run(RUNNING).stdout.split())
     finally:
         machine.stop()
 
 
-def inventory(machine, observability, repository):
-    """Return the inventory of one host, as `tandem new` writes it, with patience for emulated processors."""
-    reach = {
-        "ansible_host": "127.0.0.1",
-        "ansible_port": machine.port,
-        "ansible_user": "ansible",
-        "ansible_ssh_common_args": " ".join(machine.options()),
-    }
-    groups = {group: {"hosts": {"vm": {}}} for group in ("edge", "app", "data", "obs")}
-    packages = {
-        "name": "packages",
-        "uris": [f"{repository}/"],
-        "suites": ["./"],
-        "signed_by": str(places.repository() / "tandem-packages.asc"),
-        "packages": ["victoria-logs"],
-    }
-    variables = {
-        "platform_name": "vm",
-        "platform_domain": NAME,
-        "platform_public_names": [NAME],
-        "platform_sites": {"dc1": {"networks": [f"{ADDRESS}/32"]}},
-        "platform_observability": observability,
-        "platform_apt_repositories": [packages] if observability else [],
-        "platform_timeouts": "wide",
-        # New rules are taken back if no connection succeeds within 30 s.
-        "platform_firewall": {"enabled": False},
-        "platform_project_dir": str(ROOT),
-        "platform_build_reads": [],
-        "platform_secrets_dir": str(machine.files / ".secrets"),
-        "services": {
-            "notes": {
-                "app": "examples/flask",
-                "hosts": "app",
-                "port": 5000,
-                "routes": ["/"],
-                "wsgi": "notes:app",
-                "database": {"migrate": ["notes-migrate"]},
-            }
-        },
-        "service_start_seconds": 1800,
-        "postgres_settle_timeout": 1800,
-    }
-    return {
-        "all": {
-            "vars": variables,
-            "children": {
-                "platform": {
-                    "hosts": {"vm": reach | {"platform_address": ADDRESS, "platform_site": "dc1"}},
-                    "children": groups,
-                },
-                # Requests of users come from there: this machine does not reach the address of the other one.
-                "outside": {"hosts": {"user": reach}},
-            },
-        }
-    }
-
-
-@pytest.mark.parametrize(("memory_mib", "observability"), [(1024, False), (2048, True)])
-def test_the_platform_has_enough_memory(machine, monkeypatch, memory_mib, observability):
-    """The second run adds metrics, logs and alerts to the same host, after it got more memory."""
-    monkeypatch.setenv("ANSIBLE_TIMEOUT", "120")
-    machine.start(memory_mib)
-    print(f"{memory_mib} MiB: the boot took {machine.wait():.0f} s")
-    assert (memory(machine)["MemTotal"] >= OBSERVABILITY_MIB) == observability
-    file = machine.files / "hosts.yml"
-    with served(places.repository()) as address:
-        here = address.replace("127.0.0.1", "10.0.2.2")
-        file.write_text(yaml.safe_dump(inventory(machine, observability, here)))
-        done = playbook("playbooks/site.yml", inventory=str(file), log=machine.files / f"{memory_mib}.log")
-    assert done.rc == 0, done.output[-4000:]
-    print(f"the deployment took {done.seconds:.0f} s")
-    curl = f"curl --insecure --silent --show-error --fail --max-time 120 --resolve {NAME}:443:{ADDRESS}"
+def serves(machine, host, name):
+    """The machine stores what a user writes, and has enough memory for it."""
+    curl = (
+        "curl --insecure --silent --show-error --fail --retry 30 --retry-delay 5 --retry-all-errors --max-time 120"
+        f" --resolve {name}:443:{host.address}"
+    )
     done = machine.run(
-        f"""{curl} --json '{{"text": "It fits"}}' https://{NAME}/notes/ && sleep {REST_SECONDS}"""
+        f"""{curl} --json '{{"text": "It fits"}}' https://{name}/notes/ && sleep {REST_SECONDS}"""
     )
     assert done.returncode == 0, done.stderr
-    assert "It fits" in machine.run(f"{curl} https://{NAME}/notes/").stdout
+    assert "It fits" in machine.run(f"{curl} https://{name}/notes/").stdout
     at_rest = memory(machine)
     print(f"{at_rest['MemTotal'] - at_rest['MemAvailable']} MiB of {at_rest['MemTotal']} MiB are used")
     assert machine.run(OUT_OF_MEMORY).stdout == ""
     assert machine.run("systemctl --failed --no-legend").stdout == ""
-    machine.shut_down()
 
 
 def memory(machine):
