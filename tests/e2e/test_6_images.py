@@ -1,8 +1,11 @@
 """Container images of applications in Ruby, PHP, Java and Elixir run as services, and lose a host under load."""
 
 import json
+import re
 import threading
 import time
+import uuid
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -16,12 +19,17 @@ pytestmark = pytest.mark.full
 APPS = ROOT / "tests/e2e/apps/images"
 FIRST_PORT = 5400
 DATABASE = {"pool": 2}
+VOLUME = "/srv/ruby"
 JDBC = "/usr/share/java/postgresql.jar"
 # The image's configuration, and the keys of the catalog entry.
 KINDS = {
     "ruby": (
         {"Cmd": ["ruby", "app.rb"], "WorkingDir": "/app", "StopSignal": "SIGTERM", "User": "www-data"},
-        {"database": DATABASE | {"migrate": ["ruby", "app.rb", "migrate"]}},
+        {
+            "database": DATABASE | {"migrate": ["ruby", "app.rb", "migrate"]},
+            "writable": ["/app/tmp"],
+            "volumes": [f"{VOLUME}:/app/storage"],
+        },
     ),
     "php": (
         {"Cmd": ["/bin/sh", "-c", "php -S 127.0.0.1:$PORT index.php"], "WorkingDir": "/app"},
@@ -45,7 +53,29 @@ KINDS = {
         },
     ),
 }
+BUILT = "built"  # the service of a folder with a Dockerfile
+DOCKERFILE = """FROM {base}
+USER root
+WORKDIR /app
+COPY app.rb .
+RUN ruby -c app.rb && ruby -e 'puts Process.clock_gettime(Process::CLOCK_REALTIME)' > built-at
+CMD ["ruby", "app.rb"]
+"""
+STORAGE = """[storage]
+driver = "overlay"
+graphroot = "{folder}/graph"
+runroot = "{folder}/run"
+"""
+AUTOSCALE = {"min": 1, "max": 2, "metric": "request_rate", "per_instance": 5}
 BEFORE_SECONDS, AFTER_SECONDS = 15, 60
+SCALE_SECONDS = 60
+
+
+def sources(kind, answer):
+    """Return the files of an application that answers GET with this text."""
+    return {
+        path.name: path.read_text().replace(f'"{kind}"', f'"{answer}"') for path in (APPS / kind).iterdir()
+    }
 
 
 class Store:
@@ -55,14 +85,23 @@ class Store:
         self.registry, self.folder, self.base = running, folder, image_base.layer()
         self.digests = {}
 
-    def push(self, kind, **changes):
-        """Build an image and push it; `changes`: further files."""
-        files = {f"app/{path.name}": path.read_text() for path in (APPS / kind).iterdir()}
-        place = self.folder / f"{kind}-{len(self.digests)}-{len(changes)}"
-        digest = images.write(place, [self.base, images.layer(files | changes)], **KINDS[kind][0])
+    def push(self, kind, answer):
+        """Build an image and push it."""
+        files = {f"app/{name}": text for name, text in sources(kind, answer).items()}
+        place = self.folder / f"{kind}-{answer}"
+        digest = images.write(place, [self.base, images.layer(files)], **KINDS[kind][0])
         # One repository, so that the lowest layer is pushed once.
         self.registry.push(place, f"apps:{kind}")
         self.digests[kind] = digest
+
+    def write_folder(self):
+        """Write a folder with a Dockerfile that begins with an image of the registry."""
+        place = self.folder / BUILT
+        place.mkdir()
+        (place / "app.rb").write_text(sources("ruby", BUILT)["app.rb"])
+        (place / "run").write_text(uuid.uuid4().hex)  # the controller keeps the builds of earlier runs
+        base = f"{self.registry.address}/apps@{self.digests['ruby']}"
+        (place / "Dockerfile").write_text(DOCKERFILE.format(base=base))
 
     def entries(self):
         services = {}
@@ -76,20 +115,42 @@ class Store:
                 "health": "tcp",
                 **KINDS[kind][1],
             }
+        services["php"]["autoscale"] = AUTOSCALE
+        services[BUILT] = {
+            "image": str(self.folder / BUILT),
+            "hosts": "app",
+            "port": FIRST_PORT + 10 * len(self.digests),
+            "routes": [f"/{BUILT}/"],
+            "strip_prefix": True,
+            "database": DATABASE | {"migrate": ["ruby", "app.rb", "migrate"]},
+        }
         services["ruby-tick"] = {"part_of": "ruby", "command": ["echo", "tick"], "schedule": "*-*-* *:*:00"}
         return json.dumps({"services_override": services})
 
 
 @pytest.fixture(scope="module")
-def store(lab, tmp_path_factory, logs):
+def builder(tmp_path_factory):
+    """Let buildah keep its images in a folder of the test, and run steps without a container runtime."""
+    folder = tmp_path_factory.mktemp("buildah")
+    (folder / "storage.conf").write_text(STORAGE.format(folder=folder))
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("CONTAINERS_STORAGE_CONF", str(folder / "storage.conf"))
+        patch.setenv("BUILDAH_ISOLATION", "chroot")
+        yield
+
+
+@pytest.fixture(scope="module")
+def store(lab, tmp_path_factory, logs, builder):
     """Deploy the images; afterwards the platform is as it was."""
     folder = tmp_path_factory.mktemp("images")
     with registry.on_world(lab, folder) as running:
         made = Store(running, folder)
         for kind in KINDS:
-            made.push(kind)
+            made.push(kind, answer=kind)
+        made.write_folder()
         run = playbook("site.yml", "-e", made.entries(), log=logs / "images-added.log")
         assert run.rc == 0, run.output[-4000:]
+        assert "outside of the build sandbox" in run.output
         yield made
     run = playbook("site.yml", log=logs / "images-removed.log")
     assert run.rc == 0, run.output[-4000:]
@@ -102,7 +163,7 @@ def test_a_second_run_changes_nothing(store, logs):
     assert again.rc == 0 and not again.hosts_changed, again.changed_tasks()
 
 
-@pytest.mark.parametrize("kind", KINDS)
+@pytest.mark.parametrize("kind", [*KINDS, BUILT])
 def test_it_serves_and_stores(lab, browser, store, kind):
     for edge in lab.env()["edges"]:
         client = browser(edge)
@@ -126,17 +187,52 @@ def test_commands_and_timers(lab, store):
         time.sleep(5)
 
 
+def test_only_declared_folders_are_writable(lab, store):
+    name = uuid.uuid4().hex
+    script = f"touch tmp/{name} storage/{name} && ! touch {name}"
+    command = json.dumps({"service": "ruby", "command": ["sh", "-c", script]})
+    run = playbook("playbooks/run.yml", "-e", store.entries(), "-e", command)
+    assert run.rc == 0, run.output[-4000:]
+    assert any(name in lab.run(host, ["ls", VOLUME]).stdout for host in APP_HOSTS)
+
+
+@pytest.mark.parametrize(("verb", "shown"), [("logs", "WEBrick"), ("releases", r"image of .*, \d+ days old")])
+def test_logs_and_age_are_shown(store, verb, shown):
+    run = playbook("playbooks/service.yml", "-e", store.entries(), "-e", f"service=ruby verb={verb}")
+    assert re.search(shown, run.output), run.output[-4000:]
+
+
+def test_no_request_fails_during_a_restart(browser, store):
+    client, statuses = browser(), set()
+    with ThreadPoolExecutor() as pool:
+        words = ("-e", store.entries(), "-e", "service=ruby verb=restart")
+        restart = pool.submit(playbook, "playbooks/service.yml", *words)
+        while not restart.done():
+            statuses.add(client.ask("POST", "/ruby/").status)
+    assert restart.result().rc == 0 and restart.result().hosts_changed, restart.result().output[-4000:]
+    assert statuses == {200}
+
+
+def test_instances_follow_the_load(lab, browser, store):
+    client = browser(lab.env()["edges"][0])
+    deadline = time.monotonic() + SCALE_SECONDS
+    while not any(lab.run(host, ["systemctl", "is-active", "php@2"]).returncode == 0 for host in APP_HOSTS):
+        assert time.monotonic() < deadline
+        for _ in range(50):
+            assert client.ask("GET", "/php/").text == "php"
+
+
 def test_a_new_release_and_the_way_back(lab, browser, store):
     client = browser(lab.env()["edges"][0])
-    text = (APPS / "ruby/app.rb").read_text().replace(': "ruby"', ': "newer"')
-    before = store.entries()
-    store.push("ruby", **{"app/app.rb": text})
-    run = playbook("playbooks/deploy.yml", "-e", store.entries(), "-e", "service=ruby")
+    for kind in KINDS:
+        store.push(kind, answer="newer")
+    run = playbook("playbooks/deploy.yml", "-e", store.entries(), "-e", f"service={','.join(KINDS)}")
     assert run.rc == 0, run.output[-4000:]
-    assert client.ask("GET", "/ruby/").text == "newer"
-    run = playbook("playbooks/rollback.yml", "-e", before, "-e", "service=ruby")
-    assert run.rc == 0, run.output[-4000:]
-    assert client.ask("GET", "/ruby/").text == "ruby"
+    for kind in KINDS:
+        assert client.ask("GET", f"/{kind}/").text == "newer"
+        run = playbook("playbooks/rollback.yml", "-e", store.entries(), "-e", f"service={kind}")
+        assert run.rc == 0, run.output[-4000:]
+        assert client.ask("GET", f"/{kind}/").text == kind
 
 
 def test_no_acknowledged_write_is_lost_with_a_host(lab, browser, store):
@@ -156,8 +252,9 @@ def test_no_acknowledged_write_is_lost_with_a_host(lab, browser, store):
         writer.start()
     try:
         time.sleep(BEFORE_SECONDS)
-        before = {kind: len(numbers) for kind, numbers in stored.items()}
         lab.kill(lost)
+        time.sleep(2)  # for answers that were on their way
+        before = {kind: len(numbers) for kind, numbers in stored.items()}
         time.sleep(AFTER_SECONDS)
     finally:
         stop.set()
@@ -169,4 +266,4 @@ def test_no_acknowledged_write_is_lost_with_a_host(lab, browser, store):
     for kind, numbers in stored.items():
         found = {int(number) for number in psql(lab, primary(lab), "select id from notes", kind).split()}
         print(f"{kind}: {len(numbers)} writes acknowledged, {len(numbers) - before[kind]} after the loss")
-        assert set(numbers) <= found and len(numbers) > before[kind]
+        assert set(numbers) <= found and len(numbers) > before[kind] > 0

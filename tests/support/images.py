@@ -54,6 +54,8 @@ def write(folder: Path, layers: Sequence[bytes], machine: str = "x86_64", **conf
             "type": "layers",
             "diff_ids": [_diff_id(one) for one in layers],
         },
+        # buildah needs it in images that others begin with.
+        "history": [{"created_by": "the tests"} for _ in layers],
     }
     kind = "application/vnd.oci.image"
     manifest = {
