@@ -10,8 +10,8 @@
   import_playbook: plays/reach.yml
   tags: [always]
 
-- name: Compare the hosts with the secret store
-  import_playbook: plays/compare.yml
+- name: Lock the platform for other deployments
+  import_playbook: plays/lock.yml
   tags: [always]
 
 # On all hosts: if one does not answer, this must fail, too.
@@ -21,6 +21,9 @@
   gather_facts: false
   become: true
   any_errors_fatal: true
+  vars:
+    results: "{{ ansible_play_hosts | map('extract', hostvars, ['grow_found', 'results']) }}"
+    databases: "{{ results | map('first') | selectattr('stat.exists') }}"
   tasks:
     - name: Check that all hosts answer
       ansible.builtin.assert:
@@ -50,10 +53,17 @@
         quiet: true
       run_once: true
       vars:
-        results: "{{ ansible_play_hosts | map('extract', hostvars, ['grow_found', 'results']) }}"
-        databases: "{{ results | map('first') | selectattr('stat.exists') }}"
         having: "{{ ansible_play_hosts | zip(results | map(attribute=1)) | selectattr('1.stat.exists') | map('first') }}"
         left: "{{ having | difference(platform.backups.repositories) }}"
+
+    # It would promote the standby when the primary leaves it. A single node needs it to start after a reboot.
+    - name: Stop the former failover monitor of two nodes
+      ansible.builtin.include_role:
+        name: tandem.platform.postgres
+        tasks_from: stop_monitor
+      when:
+        - &former_monitor grow_found.results[2].stat.exists and inventory_hostname != platform.postgres.monitor.host
+        - databases | length > 1
 
 - name: Deploy the platform
   import_playbook: site.yml
@@ -69,4 +79,4 @@
       ansible.builtin.include_role:
         name: tandem.platform.postgres
         tasks_from: leave_monitor
-      when: grow_found.results[2].stat.exists and inventory_hostname != platform.postgres.monitor.host
+      when: *former_monitor

@@ -1,10 +1,7 @@
 ---
 # On a former host of the failover monitor, after all nodes were registered at the new one.
 - name: Stop the former failover monitor
-  tandem.platform.units:
-    units:
-      - {name: tandem-stall-guard.service, state: stopped, enabled: false}
-      - {name: tandem-postgres-monitor.service, state: stopped, enabled: false}
+  ansible.builtin.import_tasks: stop_monitor.yml
 
 # Started again, it would know an outdated state of the nodes.
 - name: Delete the data of the former failover monitor
