@@ -46,5 +46,11 @@
       become: false
       run_once: true
 
+    # Otherwise the next play would create the password again.
+    - name: Derive what every host needs, without the component
+      tandem.platform.derive:
+      run_once: true
+      register: platform
+
 - name: Save the secret store
   import_playbook: plays/secrets.yml
