@@ -1,6 +1,8 @@
 """All passwords and keys are changed under load, while a host is off (docs/runbooks/stolen-controller.md)."""
 
 import json
+import re
+import shlex
 import subprocess
 import sys
 import time
@@ -10,12 +12,16 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import arc
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.identity import key_of
 
 from tests.support.cluster import primary, psql, standby, wait_settled
+from tests.support.hosts import of
 from tests.support.load import Load
 from tests.support.playbook import INVENTORY, ROOT, playbook
 from tests.support.secrets import SECRETS, generated, secret
 
 pytestmark = pytest.mark.full
 
+PAGE = "docs/runbooks/stolen-controller.md"
+HOSTS = of("edge", "app", "data", "obs", "witness")
+CLIENT, UNCACHED = "gateway/clients/partner-b", "/users/.well-known/jwks.json"
 COPY = "/var/lib/tandem-secrets/secrets.vault"
 CHANGED = {"ca", "gateway", "pgbackrest", "postgres", "rabbitmq", "recovery-key", "services", "valkey"}
 
@@ -56,17 +62,24 @@ def wait_alone(lab, timeout=90):
         time.sleep(1)
 
 
-def finish(made):
-    """Nobody has noticed anything."""
-    print(made.summary())
-    assert made.ledger.failures() == []
-    assert made.lost_or_doubled() == []
-
-
 @pytest.fixture(scope="module")
 def before():
     """The secrets and the recovery key that a thief has."""
     return {"secrets": generated(SECRETS), "key": key_of(SECRETS), "ca": (SECRETS / "ca/ca.pem").read_text()}
+
+
+def test_the_ssh_key_is_removed(lab, tmp_path):
+    env, key = lab.env(), tmp_path / "key"
+    user = env["ssh"]["user"]
+    subprocess.run(["ssh-keygen", "-qt", "ed25519", "-N", "", "-f", key], check=True)
+    (documented,) = re.findall(r"ansible platform .*", (ROOT / PAGE).read_text())
+    public = key.with_suffix(".pub").read_text().strip()
+    removal = documented.replace("USER", user).replace("ssh-ed25519 AAAA…", public)
+    for command, accepted in ((removal.replace("absent", "present"), True), (removal, False)):
+        subprocess.run(shlex.split(command), cwd=ROOT, check=True, stdout=subprocess.DEVNULL)
+        for host in HOSTS:
+            login = ["ssh", "-i", key, *env["ssh"]["options"], f"{user}@{env['hosts'][host]['address']}"]
+            assert (subprocess.run([*login, "true"], capture_output=True).returncode == 0) == accepted, host
 
 
 def test_all_are_changed_while_a_host_is_off(lab, logs, before):
@@ -74,36 +87,37 @@ def test_all_are_changed_while_a_host_is_off(lab, logs, before):
     address = lab.env()["hosts"][host]["address"]
     lab.kill(host)
     wait_alone(lab)
-    with load(lab, logs / "rotate-load-1.log", before["ca"], address) as first:
-        run = playbook(
-            "playbooks/rotate.yml", "-e", "rotate=all", "-e", "begin=true", log=logs / "rotate-1.log"
-        )
-        assert run.rc == 0, run.output[-4000:]
-        # From now on, clients can trust both.
-        run = playbook("site.yml", log=logs / "rotate-2.log")
-        assert run.rc == 0, run.output[-4000:]
-        first.stop()
-    finish(first)
+    # The first step changes only the secret store. From then on, clients can trust both CAs.
+    run = playbook("playbooks/rotate.yml", "-e", "rotate=all", "-e", "begin=true", log=logs / "rotate-1.log")
+    assert run.rc == 0, run.output[-4000:]
     both = (SECRETS / "ca/trusted.pem").read_text()
     assert before["ca"] in both
-    with load(lab, logs / "rotate-load-2.log", both, address) as second:
-        assert f"{host} did not respond" in rotate(logs / "rotate-3.log", "--all")
+    with load(lab, logs / "rotate-load.log", both, address) as made:
+        assert f"{host} did not respond" in rotate(logs / "rotate-2.log", "--all")
         lab.boot(host)
-        rotate(logs / "rotate-4.log", "--all")
+        rotate(logs / "rotate-3.log", "--all")
         wait_settled(lab)
-        second.stop()
-    finish(second)
+        made.stop()
+    print(made.summary())
+    assert made.ledger.failures() == []
+    assert made.lost_or_doubled() == []
 
 
-def test_the_old_values_are_useless(lab, logs, before):
-    rotate(logs / "rotate-5.log", "--revoke", "api-clients", "signing-keys")
+def test_the_old_values_are_useless(lab, logs, before, browser):
+    def answers():
+        keys = (before["secrets"][CLIENT], secret(CLIENT))
+        return [browser().ask("GET", UNCACHED, X_API_Key=key).status for key in keys]
+
+    assert answers() == [200, 200]
+    rotate(logs / "rotate-4.log", "--revoke", "api-clients", "signing-keys")
+    assert answers() == [401, 200]
     after = generated(SECRETS)
     # Former services of the lab have left secrets, which nobody accepts any more.
     changed = json.loads(secret("rotation/dates"))
     assert {name.partition("/")[0] for name in changed} >= CHANGED
     assert [name for name in changed if name in after and after[name] == before["secrets"].get(name)] == []
     assert [name for name in after if name.endswith((".next", ".previous"))] == []
-    for host in lab.env()["hosts"]:
+    for host in HOSTS:
         copy = lab.run(host, ["cat", COPY]).stdout
         assert archive.decrypt(copy, before["key"]) is None, host
         assert archive.decrypt(copy, key_of(SECRETS)) is not None, host
@@ -112,9 +126,9 @@ def test_the_old_values_are_useless(lab, logs, before):
 
 
 def test_the_platform_is_converged(lab, logs):
-    run = playbook("site.yml", log=logs / "rotate-6.log")
+    run = playbook("site.yml", log=logs / "rotate-5.log")
     assert run.rc == 0, run.output[-4000:]
     assert not run.hosts_changed, run.changed_tasks()
-    listed = rotate(logs / "rotate-7.log")
+    listed = rotate(logs / "rotate-6.log")
     assert "still valid" not in listed
     assert "databases: 0 days old" in listed
