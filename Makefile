@@ -126,7 +126,7 @@ bench: setup ## Measure deployments and the idle lab and print a table; some row
 	@$(VENV)/python -m tests.bench $(ROWS)
 
 .PHONY: bench-web
-bench-web: setup ## Measure on the running lab how fast the shop answers
+bench-web: setup ## Measure on the running lab of LAB=full how fast the shop answers
 	@$(VENV)/python -m tests.bench.web
 
 .PHONY: bench-broker

@@ -34,6 +34,7 @@ APP_CORES = 0.5
 RUN_SECONDS = 5
 ROUNDS = 3
 STATED_RATE = 50.0
+LEAST_RATE = 20.0
 CPU_RATE, CPU_SECONDS, CPU_SHOWN = 100.0, 30, 20
 """While processor time is counted: requests a second, for how long, and the least that is printed (µs). Long enough for
 what happens only every fifteen seconds to be the same with load and without."""
@@ -81,11 +82,15 @@ class Way:
         return bool(found["ok"] == found["planned"] and found["p99"] <= P99_LIMIT_MS)
 
     def capacity(self, lab: Lab) -> float:
-        """The highest rate (1/s) that it keeps up with, to about 4 %."""
+        """The highest rate (1/s) that it keeps up with, to about 4 %. Ends the program below `LEAST_RATE`."""
         low, high = 0.0, 100.0
         while self.keeps_up(lab, high):
             low, high = high, high * 1.5
         while high - low > 0.04 * high:
+            if high < LEAST_RATE:
+                raise SystemExit(
+                    f"{self.title}: not even {LEAST_RATE:.0f}/s. Next: stop other work on this machine"
+                )
             middle = (low + high) / 2
             low, high = (middle, high) if self.keeps_up(lab, middle) else (low, middle)
         return low
@@ -245,6 +250,11 @@ def report_checkout(lab: Lab, logs: Path) -> None:
 
 def report(lab: Lab) -> None:
     """Measure all; the lab is deployed and nothing else runs."""
+    if APP in EDGES:
+        # Its half of a core would also have to do for the edge and the database.
+        raise SystemExit(
+            "This needs a host that runs only services. Next: make lab LAB=full, and make bench-web LAB=full"
+        )
     logs = ROOT / ".cache" / "bench"
     lab.run(
         USERS, ["sh", "-c", "command -v wrk || apt-get install -y -qq wrk openssl >/dev/null"], timeout=120
