@@ -84,7 +84,8 @@ def main() -> None:
         argument_spec={
             "releases": {"type": "dict", "default": {}},
             "services": {"type": "list", "elements": "str"},
-            "descriptions": {"type": "str"},
+            # Ansible would write it into the host's journal: 10 KB for each release, and the variables of images.
+            "descriptions": {"type": "str", "no_log": True},
             "bundle": {"type": "path"},
         },
         supports_check_mode=True,
