@@ -59,7 +59,7 @@
         - {name: tokens, port: 5010, instances: 1, health: /health/ready, callers: [m-haproxy, m-other]}
         - {name: orders, port: 5020, instances: 1, health: /health/ready, callers: [m-haproxy]}
         - {name: reports, port: 5030, instances: 1, threads: 1, health: /health/ready, callers: [m-haproxy]}
-        - {name: weather, port: 5040, instances: 1, health: /health/ready, callers: [m-haproxy]}
+        - {name: weather, port: 5040, instances: 2, always: 1, health: /health/ready, callers: [m-haproxy]}
     haproxy_metrics:
       address: 10.61.0.103
       port: 8405

@@ -11,8 +11,12 @@ from tests.support.haproxy import runtime, servers, wait
 
 
 def all_usable(host: Any) -> bool:
-    """Return whether HAProxy knows every instance and every balancer of this host as usable."""
-    here = [row for (_, name), row in servers(host).items() if name != "m-elsewhere"]
+    """Return whether HAProxy knows every permanent instance and every balancer of this host as usable."""
+    here = [
+        row
+        for (backend, name), row in servers(host).items()
+        if name != "m-elsewhere" and not (backend.endswith("_weather") and name == "i2")
+    ]
     return all(row["status"].startswith(("UP", "no check")) for row in here)
 
 

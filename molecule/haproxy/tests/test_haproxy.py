@@ -365,6 +365,18 @@ def test_a_reload_keeps_connections(sudo: Any) -> None:
     assert sudo.check_output("python3 /tmp/hold.py").split() == ["200", "True", "200"]
 
 
+def test_an_instance_on_demand_stays_enabled_until_a_restart(sudo: Any) -> None:
+    sudo.check_output("systemctl start instance@5041")
+    runtime(sudo, "set server svc_weather/i2 state ready")
+    wait(lambda: servers(sudo)["svc_weather", "i2"]["status"] == "UP")
+    before = runtime(sudo, "show info").partition("\nPid: ")[2].split()[0]
+    sudo.check_output("systemctl reload haproxy")
+    wait(lambda: f"\nPid: {before}\n" not in runtime(sudo, "show info"))
+    assert servers(sudo)["svc_weather", "i2"]["status"].startswith("UP")
+    sudo.check_output("systemctl stop instance@5041 && systemctl restart haproxy")
+    assert servers(sudo)["svc_weather", "i2"]["status"] == "MAINT"
+
+
 def test_statistics(host: Any) -> None:
     assert "haproxy_backend_http_responses_total" in ask(host, "http://127.0.0.1:8405/metrics").body
 

@@ -66,3 +66,10 @@ def test_a_worker_that_starts_later_is_found(sudo: Any) -> None:
         wait(lambda: ask(sudo, f"{METRICS}/service/mailer/2", *SCRAPER).status == 200)
     finally:
         sudo.check_output("systemctl stop mailer@2")
+
+
+def test_workers_are_found_after_a_reload(sudo: Any) -> None:
+    """With autoscaling, a reload also saves the state of the servers, in a private folder."""
+    sudo.check_output("systemctl reload haproxy")
+    assert sudo.file("/run/tandem-haproxy").mode == 0o700
+    assert ask(sudo, f"{METRICS}/service/mailer/1", *SCRAPER).status == 200
