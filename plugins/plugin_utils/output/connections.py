@@ -34,7 +34,7 @@ def lines(found: Mapping[str, Iterable[Mapping[str, Any]]], network: Mapping[str
 def allowing_key(address: str, port: int, network: Mapping[str, Any]) -> str:
     """Return what a catalog entry needs for connections to an address and a port."""
     place = ipaddress.ip_address(address)
-    targets = network["targets"].values()
+    targets = list(network["targets"].values())  # Ansible returns a generator
     platform = {item for target in targets for item in target["addresses"]}
     own = place.is_loopback or str(ipaddress.ip_network(address)) in platform
     for target in targets:

@@ -1,6 +1,8 @@
 """Connections that no catalog entry allows, and the key that allows each."""
 
 import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar, trust_as_template
 from ansible_collections.tandem.platform.plugins.plugin_utils.output import connections
 
 from tests.unit.derive.conftest import Case
@@ -38,3 +40,9 @@ def test_the_numbers_of_all_hosts_are_one_line(network):
     ]
     many = {"msk-app1": [seen | {"port": port} for port in range(100, 130)]}
     assert list(connections.lines(many, network))[-1] == "and 10 more"
+
+
+def test_the_key_with_variables_of_ansible(network):
+    """Their dictionaries return generators instead of views."""
+    lazy = Templar(DataLoader(), variables={"network": network, "key": connections.allowing_key})
+    assert lazy.template(trust_as_template("{{ key('127.0.0.2', 5000, network) }}")) == "calls: [users]"
