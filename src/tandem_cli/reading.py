@@ -71,14 +71,14 @@ def prepare(loader: Any, inventory: Any, variables: Any) -> None:
     Raises `NoHostAnswers`, and `NeedsPlaybook` if the inventory is invalid.
     """
     HostVars(inventory=inventory, variable_manager=variables, loader=loader)  # adds `hostvars`
-    # At the same time, because each can take a second or two.
+    # At the same time, because each can take a second or two. `derive` runs here: filters need its modules, too.
     fork = get_context("fork")
     receiver, sender = fork.Pipe(duplex=False)
-    process = fork.Process(target=lambda: sender.send(result("derive", loader, inventory, variables)))
+    process = fork.Process(target=lambda: sender.send(result("reach", loader, inventory, variables)))
     process.start()
     sender.close()
-    reach = result("reach", loader, inventory, variables)
-    platform = receiver.recv()
+    platform = result("derive", loader, inventory, variables)
+    reach = receiver.recv()
     process.join()
     if platform.get("failed"):
         raise NeedsPlaybook
