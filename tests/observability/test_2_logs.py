@@ -1,5 +1,6 @@
 """The log entries of one order can be found in both datacenters; no secret is in any entry."""
 
+import getpass
 import json
 import re
 import time
@@ -7,10 +8,11 @@ import uuid
 
 import pytest
 
+from tests.support.code_blocks import code_blocks
 from tests.support.hosts import EDGES
 from tests.support.log_store import LogStore, service_of
 from tests.support.observers import observers
-from tests.support.playbook import ROOT
+from tests.support.playbook import ROOT, playbook
 from tests.support.secrets import generated
 from tests.support.shop import logged_in, visitor
 
@@ -86,3 +88,19 @@ def test_no_secret_is_in_any_entry(stores):
             found = [name for name, value in secrets.items() if value in message]
             assert not found, f"{store.host}: an entry contains {found}"
         assert entries > 1000, f"{store.host} has only {entries} entries"
+
+
+def test_who_ran_which_command(stores):
+    query = code_blocks("docs/logs.md", "Who ran which command", language="")[0] + " | sort by (_time)"
+    began = time.monotonic()
+    for word in ("--help", "unknown"):
+        playbook("playbooks/run.yml", "-e", json.dumps({"service": "users", "command": ["users", word]}))
+    playbook("playbooks/service.yml", "-e", "service=users verb=logs")
+    expected = [("run", "ok"), ("run", "failed"), ("logs", "ok")]
+    for store in stores:
+        end = time.monotonic() + ARRIVES
+        while len(entries := store.query(query, time.monotonic() - began)) < len(expected):
+            assert time.monotonic() < end, entries
+            time.sleep(1)
+        assert [(entry["command"].split()[0], entry["result"]) for entry in entries] == expected
+        assert all(entry["by"].startswith(f"{getpass.getuser()}@") and entry["address"] for entry in entries)

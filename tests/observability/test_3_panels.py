@@ -4,6 +4,7 @@ import pytest
 
 from dashboards.boards import BOARDS
 from tests.support import metric_names
+from tests.support.hosts import of
 from tests.support.load import Load
 from tests.support.observers import observers
 from tests.support.panels import ask_all, faults, variable_faults
@@ -47,3 +48,9 @@ def test_all_listed_metrics_exist(lab):
     for observer in observers(lab):
         exists = {series.labels["__name__"] for series in observer('count by (__name__) ({__name__=~".+"})')}
         assert not metric_names.always() - exists, observer.host
+
+
+def test_every_host_counts_its_missing_security_updates(lab):
+    for observer in observers(lab):
+        counted = {series.labels["host"] for series in observer("tandem_security_updates")}
+        assert counted == set(of("edge", "app", "data", "obs", "witness")), observer.host
