@@ -1,13 +1,19 @@
 """Collectors that fail or hang, the configuration, facts, and who may read the page."""
 
 import json
+import shutil
+import signal
+import socket
 import ssl
 import struct
 import subprocess
+import sys
 import threading
+import time
 import urllib.error
 import urllib.request
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
 
 import pytest
 from platform_exporter import __main__ as program
@@ -270,6 +276,40 @@ def test_others_read_nothing(ask):
     with pytest.raises((urllib.error.URLError, ConnectionError)):
         ask(None, scheme="http")
     assert ask("metrics.obs1")[0] == 200, "and it goes on"
+
+
+def test_a_reload_replaces_the_accepted_authorities(keys, file, tmp_path):
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
+    authority = shutil.copy(keys / "ca.pem", tmp_path)
+    paths = {"certificate": f"{keys}/server.pem", "key": f"{keys}/server.key", "authority": authority}
+    values = good() | paths | {"address": "127.0.0.1", "port": port, "scrapers": ["metrics.obs1"]}
+
+    def reads(caller):
+        client = ssl.create_default_context(cafile=keys / "ca.pem")
+        client.load_cert_chain(keys / f"{caller}.pem", keys / f"{caller}.key")
+        try:
+            with urllib.request.urlopen(f"https://127.0.0.1:{port}/metrics", context=client, timeout=30):
+                return True
+        except OSError:
+            return False
+
+    def accepts_only(caller, other):
+        deadline = time.monotonic() + 60
+        while not reads(caller):
+            assert time.monotonic() < deadline, caller
+            time.sleep(0.1)
+        assert not reads(other)
+
+    command = [sys.executable, "-m", "platform_exporter", file(values | {"collectors": {}})]
+    with subprocess.Popen(command, cwd=Path(program.__file__).parents[1]) as exporter:
+        try:
+            accepts_only("metrics.obs1", "fake")
+            shutil.copy(keys / "other.pem", authority)
+            exporter.send_signal(signal.SIGHUP)
+            accepts_only("fake", "metrics.obs1")
+        finally:
+            exporter.kill()
 
 
 def test_metrics_of_other_programs_are_forwarded_to_scrapers(ask):

@@ -6,6 +6,7 @@ import argparse
 import signal
 import sys
 import threading
+from functools import partial
 from pathlib import Path
 
 from prometheus_client import CollectorRegistry
@@ -36,14 +37,18 @@ def main(arguments: list[str] | None = None) -> int:
 
 
 def serve(config: Config) -> None:
-    """Serve until SIGTERM; SIGHUP takes a new certificate."""
-    tls = context(config.certificate, config.key, config.authority)
+    """Serve until SIGTERM; SIGHUP reads the certificate and the accepted CAs again."""
+    tls = partial(context, config.certificate, config.key, config.authority)
     registry = CollectorRegistry(auto_describe=False)
     found = collectors(config.collectors)
     registry.register(Page(found))
     stop = threading.Event()
-    server = Server((config.address, config.port), tls, config.scrapers, registry, config.forwards)
-    signal.signal(signal.SIGHUP, lambda *_: tls.load_cert_chain(config.certificate, config.key))
+    server = Server((config.address, config.port), tls(), config.scrapers, registry, config.forwards)
+
+    def reload(*_: object) -> None:
+        server.tls = tls()  # a new one, because a context never forgets a CA
+
+    signal.signal(signal.SIGHUP, reload)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     start(found, stop)
     say("info", "started", f"{len(found)} collectors work: {', '.join(item.name for item in found)}")
