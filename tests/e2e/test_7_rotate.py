@@ -6,15 +6,19 @@ import shlex
 import subprocess
 import sys
 import time
+import uuid
 
 import pytest
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import archive
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.identity import key_of
 
+from tests.support import logins
 from tests.support.cluster import primary, psql, standby, wait_settled
 from tests.support.hosts import of
 from tests.support.load import Load
-from tests.support.playbook import INVENTORY, ROOT, playbook
+from tests.support.log_store import LogStore
+from tests.support.observers import observers
+from tests.support.playbook import INVENTORY, ROOT, observed, playbook
 from tests.support.secrets import SECRETS, generated, secret
 
 pytestmark = pytest.mark.full
@@ -22,6 +26,7 @@ pytestmark = pytest.mark.full
 PAGE = "docs/runbooks/stolen-controller.md"
 HOSTS = of("edge", "app", "data", "obs", "witness")
 CLIENT, UNCACHED = "gateway/clients/partner-b", "/users/.well-known/jwks.json"
+ARRIVES_SECONDS = 90
 COPY = "/var/lib/tandem-secrets/secrets.vault"
 CHANGED = {"ca", "gateway", "pgbackrest", "postgres", "rabbitmq", "recovery-key", "services", "valkey"}
 
@@ -63,9 +68,14 @@ def wait_alone(lab, timeout=90):
 
 
 @pytest.fixture(scope="module")
-def before():
-    """The secrets and the recovery key that a thief has."""
-    return {"secrets": generated(SECRETS), "key": key_of(SECRETS), "ca": (SECRETS / "ca/ca.pem").read_text()}
+def before(lab):
+    """The secrets, the recovery key and a certificate that a thief has."""
+    return {
+        "secrets": generated(SECRETS),
+        "key": key_of(SECRETS),
+        "ca": (SECRETS / "ca/ca.pem").read_text(),
+        "certificate": logins.edge_certificate(lab),
+    }
 
 
 def test_the_ssh_key_is_removed(lab, tmp_path):
@@ -101,6 +111,35 @@ def test_all_are_changed_while_a_host_is_off(lab, logs, before):
     print(made.summary())
     assert made.ledger.failures() == []
     assert made.lost_or_doubled() == []
+
+
+def test_servers_accept_only_the_new_values(lab, before):
+    old = (before["secrets"], before["certificate"], False)
+    new = (generated(SECRETS), logins.edge_certificate(lab), True)
+    for secrets, certificate, accepted in (old, new):
+        found = logins.of_service(lab, secrets)
+        found["load balancer"] = logins.to_load_balancer(lab, certificate)
+        for host in of("obs") if observed() else ():
+            found[f"log store of {host}"] = logins.to_log_store(lab, host, secrets[f"victorialogs/{host}"])
+        assert found == dict.fromkeys(found, accepted)
+
+
+def test_metrics_and_logs_still_arrive(lab):
+    if not observed():
+        pytest.skip("the lab has no metrics and logs")
+    mark = uuid.uuid4().hex
+    for host in HOSTS:
+        lab.run(host, ["logger", mark], check=True)
+    deadline = time.monotonic() + ARRIVES_SECONDS
+    for observer in observers(lab):
+        while down := observer('up{on_demand!="true"} == 0'):
+            assert time.monotonic() < deadline, down
+            time.sleep(5)
+        while len(entries := LogStore(lab, observer.host).query(f"{mark} | uniq by (_HOSTNAME)")) < len(
+            HOSTS
+        ):
+            assert time.monotonic() < deadline, entries
+            time.sleep(5)
 
 
 def test_the_old_values_are_useless(lab, logs, before, browser):

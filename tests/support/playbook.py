@@ -51,6 +51,11 @@ def observe(wanted: bool) -> None:
     os.environ["TANDEM_LAB_OBSERVABILITY"] = str(wanted).lower()
 
 
+def observed() -> bool:
+    """Return whether the lab has metrics, logs and alerts."""
+    return os.environ.get("TANDEM_LAB_OBSERVABILITY", "true") == "true"
+
+
 def playbook(
     name: str,
     *arguments: str,
