@@ -32,8 +32,9 @@ CHANGED = {"ca", "gateway", "pgbackrest", "postgres", "rabbitmq", "recovery-key"
 
 
 def rotate(log, *arguments):
-    """Run the command, and return its output."""
+    """Run the command, and return its output. The controller, elsewhere a machine of its own, yields to the hosts."""
     command = [
+        *("nice", "-n10"),
         sys.executable,
         "-m",
         "tandem_cli",
