@@ -1,6 +1,7 @@
 """Measure deployments of the lab and print a table: `make bench`, some rows with ROWS="second status".
 
-Nothing else should run meanwhile. The row `lab` removes the disks of the lab; all others use the running lab.
+Nothing else should run meanwhile.
+The rows `bare` and `lab` remove the disks of the lab; the others use it as it runs.
 """
 
 from __future__ import annotations
@@ -66,6 +67,12 @@ def shop_answers(address: str, name: str) -> bool:
     finally:
         connection.close()
     return True
+
+
+def measure_bare(lab: Lab) -> Figures:
+    """The first deployment to hosts without the platform's packages."""
+    lab.reset()
+    return {"first `tandem deploy` on bare Debian": f"{run('bare', [TANDEM, 'deploy']):.0f} s"}
 
 
 def measure_lab(lab: Lab) -> Figures:
@@ -142,6 +149,7 @@ def platform_hosts(lab: Lab) -> list[str]:
 
 
 ROWS: dict[str, Callable[[Lab], Figures]] = {
+    "bare": measure_bare,
     "lab": measure_lab,
     "second": measure_second,
     "release": measure_release,
