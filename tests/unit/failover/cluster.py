@@ -5,6 +5,7 @@ import signal
 import subprocess
 import sys
 import time
+from contextlib import suppress
 from pathlib import Path
 
 import psycopg2
@@ -129,7 +130,8 @@ class Server:
         """End all processes at once, as when the host loses its power."""
         processes = stop(self.process.pid)
         for process in processes:
-            os.kill(process, signal.SIGKILL)
+            with suppress(ProcessLookupError):  # It had ended, and only waited for its parent.
+                os.kill(process, signal.SIGKILL)
         self.process.wait()
         wait("the end of the processes", lambda: not any(Path(f"/proc/{n}/exe").exists() for n in processes))
         (self.data / "postmaster.pid").unlink(missing_ok=True)
