@@ -12,6 +12,7 @@ from tests.support.shop import logged_in
 from tests.support.tokens import Key
 
 QUOTA = 20  # of partner-a, in ten seconds on each edge (inventories/lab)
+REFUSALS = 10
 UNCACHED = "/users/.well-known/jwks.json"
 
 
@@ -80,13 +81,16 @@ def test_a_client_over_its_quota_does_not_slow_another_one(browser, edge):
         return float(answer.headers["server-timing"].split("edge;dur=")[1].split(",")[0])
 
     calm = [milliseconds(shop.ask("GET", UNCACHED, X_API_Key=second)) for _ in range(20)]
-    refused, beside = [], []
-    for _ in range(QUOTA * 2):
+    # A new window of the quota can begin at any request, so twice the quota can be admitted in a row.
+    statuses, refused, beside = [], [], []
+    while len(refused) < REFUSALS:
+        assert len(statuses) < QUOTA * 10, f"partner-a was not refused often enough: {statuses}"
         answer = shop.ask("GET", UNCACHED, X_API_Key=first)
+        statuses.append(answer.status)
         if answer.status == 429:
             refused.append(answer)
             beside.append(milliseconds(shop.ask("GET", UNCACHED, X_API_Key=second)))
-    assert refused, "partner-a was never refused"
+    assert statuses[:QUOTA] == [200] * QUOTA
     headers = refused[0].headers
     assert int(headers["ratelimit-limit"]) == QUOTA
     assert headers["ratelimit-remaining"] == "0"
