@@ -20,11 +20,12 @@ from tests.bench.processor import limited
 from tests.support.hosts import APP_HOSTS, EDGES
 from tests.support.instances import processes
 from tests.support.load import Load
+from tests.support.logins import BALANCER_PORT, BUNDLE, CA
 from tests.support.playbook import ROOT
 
 PROGRAM = (Path(__file__).parent / "openload.py").read_text()
 APP, EDGE, USERS = APP_HOSTS[0], EDGES[0], "world"
-BALANCER_PORT, PRODUCTS_PORTS = 7443, (5010, 5011)
+PRODUCTS_PORTS = (5010, 5011)
 # Each request differs, also from those of an earlier run, so that no cache answers it; services ignore the parameter.
 UNCACHED, CACHED = "/products/?size=5&x={run}-{n}", "/products/?size=5"
 ROUTER_BACKEND = "route_products"
@@ -101,9 +102,8 @@ def ways(lab: Lab) -> list[Way]:
     env = lab.env()
     authority = Path(env["ca_file"]).read_text()
     app, edge = (env["hosts"][host]["address"] for host in (APP, EDGE))
-    own = "/etc/tandem/tls/haproxy/bundle.pem"
-    internal = lab.run(EDGE, ["cat", "/etc/tandem/tls/ca.pem"]).stdout
-    balancer_tls = {"ca": internal, "certificate": own, "key": own}
+    internal = lab.run(EDGE, ["cat", CA]).stdout
+    balancer_tls = {"ca": internal, "certificate": BUNDLE, "key": BUNDLE}
     return [
         Way("bare gunicorn, from its own host", APP, "127.0.0.1", PRODUCTS_PORTS, "products", UNCACHED),
         Way(
