@@ -1,6 +1,7 @@
 """All passwords and keys are changed under load, while a host is off (docs/runbooks/stolen-controller.md)."""
 
 import json
+import os
 import re
 import shlex
 import subprocess
@@ -32,20 +33,18 @@ CHANGED = {"ca", "gateway", "pgbackrest", "postgres", "rabbitmq", "recovery-key"
 
 
 def rotate(log, *arguments):
-    """Run the command, and return its output. The controller, elsewhere a machine of its own, yields to the hosts."""
-    command = [
-        *("nice", "-n10"),
-        sys.executable,
-        "-m",
-        "tandem_cli",
-        "secrets",
-        "rotate",
-        f"--inventory={INVENTORY}",
-        *arguments,
-    ]
+    """Run the command, and return its output.
+
+    The lab's machines share their cores. So the controller yields to the hosts, and works on few of them at once.
+    """
+    tandem = ["nice", "-n10", sys.executable, "-m", "tandem_cli"]
+    command = [*tandem, "secrets", "rotate", f"--inventory={INVENTORY}", *arguments]
+    env = {**os.environ, "ANSIBLE_FORKS": "3"}
     started = time.monotonic()
     with log.open("w+") as output:
-        done = subprocess.run(command, cwd=ROOT, stdout=output, stderr=subprocess.STDOUT, check=False)
+        done = subprocess.run(
+            command, cwd=ROOT, env=env, stdout=output, stderr=subprocess.STDOUT, check=False
+        )
     text = log.read_text()
     print(f"rotate {' '.join(arguments)}: {time.monotonic() - started:.0f} s")
     assert done.returncode == 0, text[-4000:]
@@ -110,8 +109,8 @@ def test_all_are_changed_while_a_host_is_off(lab, logs, before):
         wait_settled(lab)
         made.stop()
     print(made.summary())
-    assert made.ledger.failures() == []
     assert made.lost_or_doubled() == []
+    assert made.ledger.failures() == []
 
 
 def test_servers_accept_only_the_new_values(lab, before):
