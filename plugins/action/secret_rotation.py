@@ -16,6 +16,7 @@ from ansible.plugins.action import ActionBase
 from ..plugin_utils.other_plugins import secret_lookup
 from ..plugin_utils.secrets import families
 from ..plugin_utils.secrets.shared import SharedStore
+from ..plugin_utils.secrets.steps import Rotation
 from ..plugin_utils.secrets.store import SecretError
 
 
@@ -47,13 +48,11 @@ class ActionModule(ActionBase):
             selected = families.select(arguments["name"], arguments["secrets"])
             if self._task.check_mode:
                 return {**result, "changed": False, "lines": [f"Would change {', '.join(selected)}"]}
-            progress = families.advance(
-                store,
-                selected,
-                arguments["begin"],
-                arguments["absent"],
-                arguments["revoke"],
-                SharedStore(store, "", "").change_recovery_key,
+            rotation = Rotation(store, ",".join(sorted(arguments["name"].split(","))), selected)
+            if arguments["begin"] and not arguments["revoke"]:
+                rotation.begin()
+            progress = rotation.advance(
+                arguments["absent"], arguments["revoke"], SharedStore(store, "", "").change_recovery_key
             )
         except SecretError as error:
             raise AnsibleActionFail(f"{error}. Nothing was changed.") from None

@@ -25,7 +25,7 @@ options:
     type: str
     default: ""
   begin:
-    description: Whether to do the first step if no secret is being changed.
+    description: Whether to begin a rotation. One with the same O(name) that was interrupted is continued instead.
     type: bool
     default: false
   revoke:

@@ -91,6 +91,7 @@ def test_a_client_over_its_quota_does_not_slow_another_one(browser, edge):
             refused.append(answer)
             beside.append(milliseconds(shop.ask("GET", UNCACHED, X_API_Key=second)))
     assert statuses[:QUOTA] == [200] * QUOTA
+    assert statuses.index(429) <= QUOTA * 2, statuses
     headers = refused[0].headers
     assert int(headers["ratelimit-limit"]) == QUOTA
     assert headers["ratelimit-remaining"] == "0"

@@ -8,6 +8,7 @@ import subprocess
 import sys
 import time
 import uuid
+from functools import partial
 
 import pytest
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import archive
@@ -21,12 +22,14 @@ from tests.support.log_store import LogStore
 from tests.support.observers import observers
 from tests.support.playbook import INVENTORY, ROOT, observed, playbook
 from tests.support.secrets import SECRETS, generated, secret
+from tests.support.tokens import Key
 
 pytestmark = pytest.mark.full
 
 PAGE = "docs/runbooks/stolen-controller.md"
 HOSTS = of("edge", "app", "data", "obs", "witness")
 CLIENT, UNCACHED = "gateway/clients/partner-b", "/users/.well-known/jwks.json"
+SIGNING_KEY = "services/users/jwt_key"
 ARRIVES_SECONDS = 90
 COPY = "/var/lib/tandem-secrets/secrets.vault"
 CHANGED = {"ca", "gateway", "pgbackrest", "postgres", "rabbitmq", "recovery-key", "services", "valkey"}
@@ -67,10 +70,19 @@ def wait_alone(lab, timeout=90):
         time.sleep(1)
 
 
+def keys_of_callers():
+    """The present key of an API client, and the one that signs tokens."""
+    return secret(CLIENT), Key.of(secret(SIGNING_KEY).encode())
+
+
 @pytest.fixture(scope="module")
-def before(lab):
-    """The secrets, the recovery key and a certificate that a thief has."""
+def before(lab, logs):
+    """The secrets, the recovery key and a certificate that a thief has. Nobody has revoked the keys before those."""
+    earlier = keys_of_callers()
+    rotate(logs / "rotate-0.log", CLIENT, SIGNING_KEY)
     return {
+        "time": time.time(),
+        "callers": [earlier, keys_of_callers()],
         "secrets": generated(SECRETS),
         "key": key_of(SECRETS),
         "ca": (SECRETS / "ca/ca.pem").read_text(),
@@ -144,15 +156,18 @@ def test_metrics_and_logs_still_arrive(lab):
 
 def test_the_old_values_are_useless(lab, logs, before, browser):
     def answers():
-        keys = (before["secrets"][CLIENT], secret(CLIENT))
-        return [browser().ask("GET", UNCACHED, X_API_Key=key).status for key in keys]
+        ask = partial(browser().ask, "GET", UNCACHED)
+        return [
+            (ask(X_API_Key=key).status, ask(Authorization=f"Bearer {signing.token()}").status)
+            for key, signing in [*before["callers"], keys_of_callers()]
+        ]
 
-    assert answers() == [200, 200]
+    assert answers() == [(200, 200), (200, 200), (200, 200)]
     rotate(logs / "rotate-4.log", "--revoke", "api-clients", "signing-keys")
-    assert answers() == [401, 200]
+    assert answers() == [(401, 401), (401, 401), (200, 200)]
     after = generated(SECRETS)
     # Former services of the lab have left secrets, which nobody accepts any more.
-    changed = json.loads(secret("rotation/dates"))
+    changed = [name for name, at in json.loads(secret("rotation/dates")).items() if at > before["time"]]
     assert {name.partition("/")[0] for name in changed} >= CHANGED
     assert [name for name in changed if name in after and after[name] == before["secrets"].get(name)] == []
     assert [name for name in after if name.endswith((".next", ".previous"))] == []

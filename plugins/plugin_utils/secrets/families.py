@@ -1,18 +1,17 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""What `tandem secrets rotate` can change, in which steps, and what that means for users. Returns no values."""
+"""What `tandem secrets rotate` can change, how old that is, and what a change means for users. Returns no values."""
 
 from __future__ import annotations
 
 import json
 import re
 import time
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
 
 from ..problems import did_you_mean, listing
 from . import authority, rotation, signing_keys
-from .signing_keys import SigningKey
 from .store import SecretError, Store
 
 DAY = 24 * 3600
@@ -91,14 +90,6 @@ FAMILIES = (
 )
 
 
-@dataclass
-class Progress:
-    """What a step did, and lines for people. `changed`: the store has changed, so a deployment must follow."""
-
-    changed: bool = False
-    lines: list[str] = field(default_factory=list)
-
-
 def select(name: str, known: Iterable[Secret]) -> dict[str, Family]:
     """Return the secrets to change, each with its family. Raises `SecretError`.
 
@@ -120,64 +111,6 @@ def select(name: str, known: Iterable[Secret]) -> dict[str, Family]:
     return found
 
 
-def advance(
-    store: Store,
-    selected: Mapping[str, Family],
-    begin: bool,
-    absent: Sequence[str] = (),
-    revoke: bool = False,
-    change_recovery_key: Callable[[], None] = lambda: None,
-) -> Progress:
-    """Do the next step of each secret that is being changed, and if `begin`, the first step of the others.
-
-    Beside secrets that are being changed, `begin` leaves out those that were changed within a day: an earlier call was
-    interrupted. Old values stay valid while hosts are `absent`, because these still use them.
-    """
-    progress = Progress()
-    phases = {name: rotation.phase(store, name) for name in selected if store.place(name).exists()}
-    running = {
-        name: phase
-        for name, phase in phases.items()
-        if phase == "next" or (phase and (revoke or not selected[name].before_revoke))
-    }
-    if begin and not revoke:
-        changed, yesterday = dates(store) if running else {}, time.time() - DAY
-        # First, so that no new value is encrypted with the old key.
-        if RECOVERY_KEY in selected and changed.get(RECOVERY_KEY, 0) < yesterday:
-            change_recovery_key()
-            _note_date(store, RECOVERY_KEY)
-            progress.changed = True
-            progress.lines.append(
-                "The platform has a new recovery key. Keep a copy: tandem secrets recovery-key. Everybody else who "
-                "deploys enters it at: tandem secrets join"
-            )
-        running |= {
-            name: phase for name, phase in phases.items() if not phase and changed.get(name, 0) < yesterday
-        }
-    # A host that does not know the next signing key would reject its tokens.
-    waits = {
-        name
-        for name, phase in running.items()
-        if absent and (phase == "previous" or (phase and selected[name] is SIGNING_KEYS))
-    }
-    for name in [name for name in running if name not in waits]:
-        _step(store, name, running[name], selected[name])
-        progress.changed = True
-    if waits and not progress.changed:
-        progress.lines.append(
-            f"{', '.join(absent)} did not respond, and may still need the old values, so these stay valid. Next: start "
-            "these hosts, or remove them from the inventory, and run the same command again"
-        )
-    if not progress.changed:
-        progress.lines += [
-            f"{name} has a new value, and the old one is still valid. Next: {family.before_revoke.format(name=name)}. "
-            f"Then: tandem secrets rotate --revoke {name}"
-            for name, family in selected.items()
-            if family.before_revoke and phases.get(name) == "previous"
-        ]
-    return progress
-
-
 def dates(store: Store) -> dict[str, float]:
     """Return when secrets were changed, in seconds of time.time(); "" is the age of all others, that of the first CA.
 
@@ -188,24 +121,10 @@ def dates(store: Store) -> dict[str, float]:
     return {"": authority.created(store)}
 
 
-def _note_date(store: Store, name: str) -> None:
+def note_date(store: Store, name: str) -> None:
+    """Record that a secret was changed now."""
     known = dates(store) | {name: time.time()}
     store.write(DATES, json.dumps(known, indent=1, sort_keys=True).encode())
-
-
-def _step(store: Store, name: str, phase: str, family: Family) -> None:
-    if phase == "next":
-        _note_date(store, name)
-    if name == authority.KEY:
-        {"": authority.start, "next": authority.switch, "previous": authority.retire}[phase](store)
-    elif phase == "next" and family is SIGNING_KEYS:
-        SigningKey(store, name).switch()
-    elif phase == "next":
-        rotation.switch(store, name, family.kept)
-    elif phase == "previous":
-        rotation.retire(store, name)
-    else:
-        rotation.start(store, name, family.kind or "random")
 
 
 STATES = {

@@ -5,7 +5,8 @@
 Beside the secret NAME, the store may have
 
 - NAME.next: the new value. Everybody who checks the secret accepts it.
-- NAME.previous: the old value, while NAME is the new one. It is still accepted.
+- NAME.previous: the old value, while NAME is the new one. It is still accepted, and so are earlier ones that nobody has
+  revoked; one per line.
 - NAME.former: keys of backups, one per line. Old copies of the backups need them.
 
 A deployment follows each step, so each step can be repeated after whatever stopped it. Where a program accepts only one
@@ -39,8 +40,11 @@ def accepted(store: Store, name: str) -> list[str]:
 
     Their order does not change when the new value replaces the old one, and neither do files with them.
     """
-    others = (store.find(name + part) for part in (NEXT, PREVIOUS))
-    return sorted({store.get(name), *(value for value in others if value)})
+    return sorted({store.get(name), *_values(store, name + NEXT), *_values(store, name + PREVIOUS)})
+
+
+def _values(store: Store, name: str) -> list[str]:
+    return [line for line in (store.find(name) or "").splitlines() if line]
 
 
 def temporary(store: Store, name: str) -> str:
@@ -71,15 +75,15 @@ def start(store: Store, name: str, kind: str = "random") -> None:
 
 def switch(store: Store, name: str, keep: bool = False) -> None:
     """Replace the old value by the new one, and keep the old one until the last step, or for ever."""
-    old = store.read(name).decode()
+    old = store.get(name)
     if keep and old not in (former := (store.find(name + FORMER) or "").split()):
         store.put(name + FORMER, "".join(f"{value}\n" for value in [*former, old.strip()]))
-    store.put(name + PREVIOUS, old)
+    store.put(name + PREVIOUS, "\n".join(sorted({old, *_values(store, name + PREVIOUS)})))
     store.rename(name + NEXT, name)
 
 
 def retire(store: Store, name: str) -> None:
-    """Remove the old value."""
+    """Remove the old values."""
     store.remove(name + PREVIOUS)
 
 

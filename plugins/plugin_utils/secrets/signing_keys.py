@@ -6,6 +6,7 @@ Beside the secret KEY, the present key, the store may have
 
 - KEY.next: the private key that will be the present one. Everybody verifies with it already, nobody signs.
 - KEY.previous: the public half of the key that was the present one. Nobody has its private half any more.
+  Those of earlier keys may follow.
 
 What is handed out for verifying are the public halves of all that are there. Each step can be repeated after whatever
 stopped it.
@@ -20,6 +21,7 @@ from typing import Any
 
 from ..problems import did_you_mean, listing
 from .store import SecretError, Store, generate, public_key
+from .token_keys import public_keys
 
 NEXT = ".next"
 PREVIOUS = ".previous"
@@ -36,10 +38,16 @@ def public_halves(store: Store, name: str, private_pem: str) -> list[str]:
     following = store.find(name + NEXT)
     if following is not None:
         found.add(public_key(name + NEXT, following))
-    previous = store.find(name + PREVIOUS)
-    if previous is not None:
-        found.add(previous)
-    return sorted(found)
+    return sorted(found | _previous(store, name))
+
+
+def _previous(store: Store, name: str) -> set[str]:
+    """Return the public halves of earlier keys, PEM. Raises `SecretError`."""
+    text = store.find(name + PREVIOUS)
+    try:
+        return set() if text is None else set(public_keys(text))
+    except ValueError as error:
+        raise SecretError(f"secret {name}{PREVIOUS}: {error}") from None
 
 
 def secret_name(key: str, services: Mapping[str, Any]) -> str:
@@ -86,12 +94,16 @@ class SigningKey:
         self.store.put(self.name + NEXT, generate(KIND))
         return True
 
-    def switch(self) -> bool:
-        """Activate the next key, and keep the public half of the one before; nothing without a next one."""
+    def switch(self, keep_earlier: bool = False) -> bool:
+        """Activate the next key, and keep the public half of the one before; nothing without a next one.
+
+        ``keep_earlier``: the tokens of earlier keys stay valid, too.
+        """
         if self.store.find(self.name + NEXT) is None:
             return False
         present = public_key(self.name, self.store.get(self.name, KIND))
-        self.store.put(self.name + PREVIOUS, present)
+        earlier = _previous(self.store, self.name) if keep_earlier else set()
+        self.store.put(self.name + PREVIOUS, "".join(sorted({present, *earlier})))
         self.store.rename(self.name + NEXT, self.name)
         return True
 
