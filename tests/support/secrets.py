@@ -13,6 +13,7 @@ from lab.core import DEFAULT_INVENTORY
 
 SECRETS = DEFAULT_INVENTORY.parent / ".secrets"
 PUBLIC = (".pem", ".crt", ".csr")
+RECORDS = "rotation/"  # dates and names, no values
 
 
 def secret(name: str, store: Path = SECRETS) -> str:
@@ -25,7 +26,7 @@ def generated(store: Path) -> dict[str, str]:
     """Every generated secret's text by its name, or its most telling line where it is a key."""
     found = {}
     for name, path in files_of(store).items():
-        if path.suffix not in PUBLIC:
+        if path.suffix not in PUBLIC and not name.startswith(RECORDS):
             text = secret(name, store)
             found[name] = next(line for line in text.splitlines() if line and not line.startswith("-----"))
     return found
