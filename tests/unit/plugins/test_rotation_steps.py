@@ -158,6 +158,12 @@ def test_keys_of_backups_are_kept(store):
     assert rotation.VALID["first"](store, "pgbackrest/cipher_pass") == first
 
 
+def test_an_interrupted_first_step_is_completed(store):
+    rotation.start(store, "postgres/shop")  # and then the power went off
+    step(store, "all", begin=True)
+    assert [name for name in NAMES if not rotation.phase(store, name)] == []
+
+
 def test_an_interrupted_last_step_starts_nothing_anew(store):
     keys = []
     step(store, "all", begin=True, change_recovery_key=lambda: keys.append("new"))
