@@ -4,7 +4,8 @@ Usage: python3 s3.py HOST:PORT FOLDER CERTIFICATE KEY [SIGNING_KEY]. The objects
 and their list is in memory. There is one access key, `KEY_ID` with SIGNING_KEY, which can't delete versions.
 Uploads in several parts are not supported.
 
-POST /mode {mode: normal|unavailable, versions: true|false}: unavailable answers all requests with 503
+POST /mode {mode: normal|unavailable|no-versions, versions: true|false}: unavailable answers all requests with 503,
+and no-versions those that list versions with 403
 """
 
 import hashlib
@@ -42,6 +43,7 @@ class Store:
 
     def __init__(self, folder: Path) -> None:
         self.folder, self.mode, self.versions = folder, "normal", True
+        self.page = 1000  # versions in one response
         self.objects: dict[str, list[Version]] = {}
         self._numbers, self._lock = count(1), Lock()
 
@@ -149,6 +151,8 @@ class Handler(BaseHTTPRequestHandler):
             return
         if self.name:
             self._object()
+        elif "versions" in self.query and self.store.mode == "no-versions":
+            self._refuse(403, "AccessDenied")
         elif "versioning" in self.query:
             state = xml("Status", "Enabled") if self.store.versions else ""
             self._send(200, xml("VersioningConfiguration", state).encode())
@@ -214,9 +218,9 @@ class Handler(BaseHTTPRequestHandler):
         self._send(status, content, ETag=f'"{found.etag}"', **{"Last-Modified": stamp}, **more)
 
     def _listing(self) -> str:
-        """Return all objects below a prefix, or all their versions, on one page."""
+        """Return all objects below a prefix, or a page of their versions."""
         prefix, delimiter = self.query.get("prefix", ""), self.query.get("delimiter", "")
-        entries, folders = [], set()
+        entries, folders, markers = [], set(), []
         for name, versions in sorted(self.store.objects.items()):
             if not name.startswith(prefix) or not ("versions" in self.query or self.store.find(name)):
                 continue
@@ -224,6 +228,7 @@ class Handler(BaseHTTPRequestHandler):
                 folders.add(prefix + name[len(prefix) :].partition(delimiter)[0] + delimiter)
             elif "versions" in self.query:
                 for item in reversed(versions):
+                    markers.append((name, item.id))
                     latest = xml("VersionId", item.id) + xml("IsLatest", str(item is versions[-1]).lower())
                     entries.append(
                         xml("Version" if item.file else "DeleteMarker", latest, described(name, item))
@@ -231,7 +236,15 @@ class Handler(BaseHTTPRequestHandler):
             else:
                 entries.append(xml("Contents", described(name, versions[-1])))
         shared = [xml("CommonPrefixes", xml("Prefix", escape(folder))) for folder in sorted(folders)]
-        head = xml("Name", self.bucket) + xml("Prefix", escape(prefix)) + xml("IsTruncated", "false")
+        after, more = (self.query.get("key-marker", ""), self.query.get("version-id-marker", "")), ""
+        if markers:
+            first = markers.index(after) + 1 if after in markers else 0
+            entries = entries[first : first + self.store.page]
+            if first + self.store.page < len(markers):
+                name, version = markers[first + self.store.page - 1]
+                more = xml("NextKeyMarker", escape(name)) + xml("NextVersionIdMarker", version)
+        head = xml("Name", self.bucket) + xml("Prefix", escape(prefix))
+        head += xml("IsTruncated", "true" if more else "false") + more
         kind = "ListVersionsResult" if "versions" in self.query else "ListBucketResult"
         return xml(kind, head, *entries, *shared)
 

@@ -9,6 +9,8 @@
   tasks:
     - name: Read which platform the hosts belong to
       tandem.platform.secret_copy:
+        # An entered key has to open the copy.
+        known: "{{ '' if recovery_key_file | default('') else omit }}"
       register: secret_copy
 
     - name: Compare the hosts with the secret store

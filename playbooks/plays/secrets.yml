@@ -5,6 +5,7 @@
   hosts: platform:!unreachable
   gather_facts: false
   become: true
+  any_errors_fatal: true
   tasks:
     - name: Save the secret store
       ansible.builtin.import_role:

@@ -7,7 +7,7 @@
 
 from __future__ import annotations
 
-import shutil
+import re
 import tempfile
 import time
 from pathlib import Path
@@ -22,6 +22,7 @@ from ..plugin_utils.other_plugins import secret_lookup
 from ..plugin_utils.previews import changed, cleaned, ended, service_of
 from ..plugin_utils.releases.branches import BranchError, folder_of
 from ..plugin_utils.releases.deployer import deployer
+from ..plugin_utils.secrets.private_files import files_of
 
 
 class ActionModule(ActionBase):
@@ -82,10 +83,9 @@ class ActionModule(ActionBase):
         """Remove the secrets of ended previews from the secret store, and so from the next copy on the hosts."""
         if self._task.check_mode:
             return
-        folder = secret_lookup(self).store(variables).directory
+        store = secret_lookup(self).store(variables)
         for name in names:
-            for place in [*folder.glob(f"services/{name}"), *folder.glob(f"services/{name}-*")]:
-                shutil.rmtree(place)
             database = name.replace("-", "_")
-            for role in (database, f"{database}_owner"):
-                (folder / "postgres" / role).unlink(missing_ok=True)
+            own = re.compile(rf"services/{name}(-[^/]+)?/.+|postgres/{database}(_owner)?")
+            for secret in filter(own.fullmatch, files_of(store.directory)):
+                store.remove(secret)

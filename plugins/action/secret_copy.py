@@ -19,7 +19,7 @@ class ActionModule(ActionBase):
     """The controller's half of `tandem.platform.secret_copy`."""
 
     TRANSFERS_FILES = False
-    _VALID_ARGS = frozenset({"step"})
+    _VALID_ARGS = frozenset({"step", "known"})
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Send the prepared copy, or the fingerprint of the one that need not be sent here."""
@@ -31,7 +31,7 @@ class ActionModule(ActionBase):
         if arguments.get("step") == "save":
             arguments["record"], arguments["copy"] = shared.pending(directory)
         else:
-            arguments["known"] = published.read(directory).fingerprint
+            arguments.setdefault("known", published.known(directory))
         answer = self._execute_module(module_args=arguments, task_vars=variables)
         answer.pop("invocation", None)
         result.update(answer, _ansible_verbose_override=True)

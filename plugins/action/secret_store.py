@@ -44,10 +44,10 @@ class ActionModule(ActionBase):
         try:
             match arguments["step"]:
                 case "compare":
-                    authority.complete(store.store)
                     file = arguments["key_file"]
                     key = Path(file).read_text(encoding="utf-8").strip() if file else None
                     store.compare(arguments["seen"] or {}, key)
+                    authority.complete(store.store)
                     result["fetched"] = store.fetched
                 case "prepare":
                     result["needed"] = bool(store.prepare(arguments["secrets"], arguments["seen"]))

@@ -52,6 +52,8 @@ class ActionModule(ActionBase):
         changed, lines = False, []
         try:
             store = lookup.store(variables)
+            if step != "recovery_key":
+                store.check_complete()
             if step == "list":
                 lines = service_secrets.listing(store, services, service)
             elif step == "recovery_key":
@@ -63,7 +65,7 @@ class ActionModule(ActionBase):
                 file = Path(arguments["file"])
                 if step == "get":
                     service_secrets.load(store, name, file)
-                elif arguments["local_only"] and published.read(store.directory).version:
+                elif arguments["local_only"] and published.read(store.directory).fingerprint:
                     raise SecretError("no host answers, so that others would not get the secret")
                 elif not self._task.check_mode:
                     changed = service_secrets.save(store, name, file)

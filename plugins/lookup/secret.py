@@ -28,7 +28,9 @@ description:
     encrypted with ansible-vault when a vault password is configured (C(--vault-id), C(ANSIBLE_VAULT_PASSWORD_FILE)).
     Secrets that are encrypted are decrypted, others are read as they are.
   - Several hosts that ask for the same new secret at once get the same value.
-  - To give a secret of one's own, put it into the file before the first run. To replace one, remove its file.
+  - To give a secret of one's own, put it into the file before the first run. To replace a password, remove its
+    file. The CA, the keys of backups and the C(secrets) of the catalog are fetched from the hosts instead; until then,
+    nothing is made.
 options:
   _terms:
     description: Names of secrets, such as C(postgres/users); also their paths below the folder.

@@ -12,7 +12,8 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ..plugin_utils.secrets import published
-from ..plugin_utils.secrets.archive import encrypt, files_of, fingerprint, pack
+from ..plugin_utils.secrets.archive import encrypt, fingerprint, pack
+from ..plugin_utils.secrets.private_files import files_of
 from ..plugin_utils.secrets.store import SecretError
 from .secret import LookupModule as Secrets
 

@@ -19,7 +19,8 @@ description:
   - All hosts of a platform have an encrypted copy of its secret store, and a record of who saved it. No host has the
     recovery key that decrypts it.
   - C(read) returns what the host knows, for M(tandem.platform.secret_store).
-  - C(save) saves the copy that M(tandem.platform.secret_store) has prepared, reads it back, and removes former copies.
+  - C(save) saves the copy that M(tandem.platform.secret_store) has prepared, reads it back, and keeps the last
+    20 copies. It refuses one whose CA or keys of backups have changed without a rotation.
 options:
   step:
     description: What to do.
@@ -27,7 +28,9 @@ options:
     choices: [read, save]
     default: read
   known:
-    description: Set by the action plugin; not for playbooks.
+    description:
+      - Fingerprint of a copy that need not be returned. The action plugin sets that of the controller's store, if this
+        has no changes.
     type: str
     default: ""
   record:
@@ -72,11 +75,13 @@ def main() -> None:
         module.exit_json(changed=False, seen=secret_copy.read(parameters["known"]))
     record = parameters["record"]
     changed = secret_copy.outdated(record)
-    if changed and not module.check_mode:
-        try:
+    try:
+        if module.check_mode:
+            secret_copy.check(record)
+        elif changed:
             secret_copy.write(record, parameters["copy"])
-        except (OSError, secret_copy.CopyError) as error:
-            module.fail_json(msg=str(error))
+    except (OSError, secret_copy.CopyError) as error:
+        module.fail_json(msg=str(error))
     module.exit_json(changed=changed)
 
 

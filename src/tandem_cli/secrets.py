@@ -134,13 +134,42 @@ def recovery_key(**options: Any) -> None:
 @playbook_options
 def join(**options: Any) -> None:
     """Ask for the recovery key, or read it from the standard input, and fetch the platform's secrets from its hosts."""
-    key = click.prompt("Recovery key", hide_input=True) if sys.stdin.isatty() else sys.stdin.readline()
     with private_file() as file:
-        file.write_text(key.strip(), encoding="utf-8")
+        file.write_text(ask("Recovery key"), encoding="utf-8")
         code = execute("secrets", options, plays=False, step="join", file=str(file))
     if not code:
         click.echo("This computer has the secrets of the platform now. Next: tandem deploy --check")
     sys.exit(code)
+
+
+@secrets.command()
+@click.argument("path", required=False, type=click.Path(resolve_path=True))
+@click.option("--s3", is_flag=True, help="Get the copy from the S3 store of platform_backups.s3.")
+@click.option(
+    "--at", metavar="TIME", help='With --s3: the copy of this moment, "2026-12-31 23:59:59" in UTC.'
+)
+@playbook_options
+def restore(path: str | None, s3: bool, at: str | None, **options: Any) -> None:
+    """Restore the secret store from PATH or from the S3 store, when all hosts are lost. Otherwise use `join`.
+
+    PATH is the mounted disk of a host, or its file secrets.vault. It asks for the recovery key, and with --s3 for the
+    secret key of the store; or it reads them from the standard input, a line each.
+    """
+    if s3 == bool(path) or (at and not s3):
+        raise click.UsageError("Write either PATH, or --s3 and optionally --at.")
+    with private_file() as key, private_file() as s3_key:
+        key.write_text(os.environ.get("TANDEM_RECOVERY_KEY") or ask("Recovery key"), encoding="utf-8")
+        if s3:
+            s3_key.write_text(ask("Secret key of the S3 store"), encoding="utf-8")
+        source = {"s3_key_file": str(s3_key), "at": at} if s3 else {"path": path}
+        # Ansible takes other text with braces for templates.
+        texts = {name: {"__ansible_unsafe": text} for name, text in source.items() if text}
+        sys.exit(execute("restore_secrets", options, plays=False, key_file=str(key), **texts))
+
+
+def ask(what: str) -> str:
+    """Return a key that the user enters, or the next line of the standard input."""
+    return str(click.prompt(what, hide_input=True) if sys.stdin.isatty() else sys.stdin.readline()).strip()
 
 
 def print_value(options: dict[str, Any], **variables: str) -> NoReturn:

@@ -25,10 +25,10 @@ import json, sys
 from pathlib import Path
 from ansible.parsing.dataloader import DataLoader
 sys.path.insert(0, str(Path.home() / ".ansible/collections"))
-from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import archive, identity
+from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import identity, private_files
 store = Path("inventory/.secrets").resolve()
 vault = identity.open_vault(DataLoader(), store)
-contents = {name: path.read_bytes() for name, path in archive.files_of(store).items()}
+contents = {name: path.read_bytes() for name, path in private_files.files_of(store).items()}
 plain = {name: vault.decrypt(text) if vault.is_encrypted(text) else text for name, text in contents.items()}
 print(json.dumps({name: text.decode() for name, text in plain.items()}))
 """

@@ -4,8 +4,8 @@ import json
 import time
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.archive import files_of
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.identity import key_of
+from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.private_files import files_of
 
 from tests.support.hosts import APP_HOSTS, DATA_HOSTS, WITNESS
 from tests.support.playbook import playbook

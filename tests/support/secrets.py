@@ -6,14 +6,14 @@ import subprocess
 from pathlib import Path
 
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.archive import files_of
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.identity import open_vault
+from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.private_files import files_of
 
 from lab.core import DEFAULT_INVENTORY
 
 SECRETS = DEFAULT_INVENTORY.parent / ".secrets"
 PUBLIC = (".pem", ".crt", ".csr")
-RECORDS = "rotation/"  # dates and names, no values
+RECORDS = ("rotation/", "ca/ca.key.former")  # dates, names and digests, no values
 
 
 def secret(name: str, store: Path = SECRETS) -> str:
@@ -33,7 +33,7 @@ def generated(store: Path) -> dict[str, str]:
 
 
 def unpack(backup: bytes, key: Path, folder: Path) -> None:
-    """Restore the backup of a secret store into a folder, with the documented commands."""
+    """Restore the backup of a secret store into a folder, with ansible-vault and tar."""
     decrypt = ["ansible-vault", "decrypt", "--vault-password-file", str(key), "--output", "-"]
     archive = subprocess.run(decrypt, input=backup, stdout=subprocess.PIPE, check=True).stdout
     subprocess.run(["tar", "-xz", "-C", str(folder)], input=archive, check=True)

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The whole secret store as one encrypted file, as the hosts have it.
 
-The same secrets always result in the same file, so that a run copies it only after a change.
+The same secrets always result in the same file, so that a run copies it only after a change. Beside
+the secrets, it has the hidden files with the platform's id, version and recovery key: unpacked, it is a whole store.
 """
 
 from __future__ import annotations
@@ -13,7 +14,6 @@ import hmac
 import io
 import tarfile
 from collections.abc import Mapping
-from pathlib import Path
 
 from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, VaultSecret
@@ -21,16 +21,6 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from .store import SecretError
 
 LARGEST_BYTES = 64 * 1024 * 1024
-
-
-def files_of(directory: Path) -> dict[str, Path]:
-    """Return the files of a store by the names of the secrets, without hidden ones."""
-    found = {}
-    for path in sorted(directory.rglob("*")):
-        parts = path.relative_to(directory).parts
-        if path.is_file() and not any(part.startswith(".") for part in parts):
-            found["/".join(parts)] = path
-    return found
 
 
 def pack(contents: Mapping[str, bytes]) -> bytes:
@@ -48,7 +38,7 @@ def pack(contents: Mapping[str, bytes]) -> bytes:
 
 
 def unpack(packed: bytes) -> dict[str, bytes]:
-    """Return the secrets of an archive by name. Raises `SecretError`."""
+    """Return the files of an archive by name. Raises `SecretError`."""
     contents = {}
     try:
         with gzip.GzipFile(fileobj=io.BytesIO(packed)) as compressed:
@@ -64,17 +54,22 @@ def unpack(packed: bytes) -> dict[str, bytes]:
     return contents
 
 
+def secrets_of(files: Mapping[str, bytes]) -> dict[str, bytes]:
+    """Return the files of an archive without the hidden ones."""
+    return {name: content for name, content in files.items() if not name.startswith(".")}
+
+
 def fingerprint(archive: bytes) -> str:
     """Return what identifies the content of an archive."""
     return hashlib.sha256(archive).hexdigest()[:32]
 
 
-def encrypt(archive: bytes, key: str) -> str:
-    """Return the archive as `ansible-vault` reads it, with its fingerprint as the name of the password."""
+def encrypt(archive: bytes, key: str, label: str = "") -> str:
+    """Return the archive as `ansible-vault` reads it. `label`: the name of the password, by default its fingerprint."""
     password = VaultSecret(key.encode())
     # Another archive has another salt, as it must be.
     salt = hmac.digest(key.encode(), archive, "sha256")
-    encrypted: bytes = VaultLib().encrypt(archive, password, fingerprint(archive), salt)
+    encrypted: bytes = VaultLib().encrypt(archive, password, label or fingerprint(archive), salt)
     return encrypted.decode()
 
 

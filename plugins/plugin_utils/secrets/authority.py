@@ -7,6 +7,8 @@ Beside the present pair, the store has meanwhile
 - ca/ca.key.next and ca/next.pem: the new CA, before it signs
 - ca/ca.key.previous: the certificate of the old one; its key is gone
 - ca/trusted.pem: the certificates of both, which the hosts get instead of ca/ca.pem
+
+ca/ca.key.former stays. It has the digests of former keys, by which hosts know that a rotation has changed the CA.
 """
 
 from __future__ import annotations
@@ -17,12 +19,13 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from .archive import files_of
 from .certificates import now_utc
+from .guarded import AUTHORITY_KEY, FORMER, digest
+from .private_files import files_of
 from .rotation import NEXT, PREVIOUS
 from .store import SecretError, Store, generate
 
-KEY, CERTIFICATE = "ca/ca.key", "ca/ca.pem"
+KEY, CERTIFICATE = AUTHORITY_KEY, "ca/ca.pem"
 NEXT_CERTIFICATE, TRUSTED = "ca/next.pem", "ca/trusted.pem"
 ISSUED = "certificates/"
 
@@ -57,9 +60,11 @@ def switch(store: Store) -> None:
         if name.startswith(ISSUED) and name.endswith(".key"):
             store.write(name, generate("ec-p256").encode())
         elif name.startswith(ISSUED):
-            store.place(name).unlink()
+            store.remove(name)
+    former = dict.fromkeys([*(store.find(KEY + FORMER) or "").split(), digest(store.read(KEY))])
+    store.put(KEY + FORMER, "".join(f"{line}\n" for line in former))
     store.rename(KEY + NEXT, KEY)
-    store.place(NEXT_CERTIFICATE).unlink()
+    store.remove(NEXT_CERTIFICATE)
 
 
 def complete(store: Store) -> None:
@@ -69,12 +74,12 @@ def complete(store: Store) -> None:
         if store.read(CERTIFICATE) == store.read(NEXT_CERTIFICATE):
             switch(store)
     elif following.exists() and store.place(KEY + PREVIOUS).exists():
-        following.unlink()
+        store.remove(NEXT_CERTIFICATE)
 
 
 def retire(store: Store) -> None:
     """Have the hosts trust the new CA only."""
-    store.place(TRUSTED).unlink(missing_ok=True)
+    store.remove(TRUSTED)
     store.remove(KEY + PREVIOUS)
 
 

@@ -79,13 +79,13 @@ def why_authority_due(pair: Pair, now: datetime, valid_days: int) -> str:
     if pair.key is None:
         raise CertificateError(
             "the certificate of the platform CA exists, but not its key. Next: restore the key ca/ca.key beside it; "
-            "or remove ca/ca.pem to get a new authority, which replaces every certificate of the platform."
+            "or, before the first deployment, remove ca/ca.pem to get a new authority."
         )
     certificate = x509.load_pem_x509_certificate(pair.certificate)
     if not _matches(certificate, pair.key):
         raise CertificateError(
-            "ca/ca.key is not the key of ca/ca.pem. Next: restore the pair from a backup; or remove both to get a "
-            "new authority, which replaces every certificate of the platform."
+            "ca/ca.key is not the key of ca/ca.pem. Next: remove both. The next run fetches the pair from the hosts, "
+            "or creates one for a new platform."
         )
     if certificate.not_valid_after_utc - now < timedelta(days=valid_days):
         return f"valid until {certificate.not_valid_after_utc:%Y-%m-%d} only"

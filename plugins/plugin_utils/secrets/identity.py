@@ -13,7 +13,8 @@ from typing import Any
 from ansible.parsing.vault import VaultLib, VaultSecret
 
 from . import recovery_keys
-from .store import SecretError, make_private_directories, write_private
+from .private_files import make_private_directories, write_private
+from .store import SecretError
 
 FILE = ".platform.json"
 LABEL = "tandem"

@@ -7,14 +7,16 @@ from __future__ import annotations
 import hashlib
 import hmac
 import json
-from collections.abc import Mapping
-from dataclasses import asdict, dataclass, field
+from collections.abc import Iterable, Mapping
+from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 
-from .archive import files_of
-from .store import write_private
+from .guarded import is_irreplaceable
+from .private_files import files_of, locked, write_private
 
 FILE = ".published.json"
+# In the place of a file's hash: it has another value than the copy; a command of Tandem has removed it.
+CHANGED, REMOVED = "changed", "removed"
 
 
 @dataclass(frozen=True)
@@ -41,6 +43,31 @@ def write(directory: Path, state: Published) -> None:
     write_private(directory / FILE, json.dumps(asdict(state)).encode())
 
 
+def restored(version: int, names: Iterable[str]) -> Published:
+    """Return the state of a store that was restored from a copy: new hosts get all of it as the next version."""
+    return Published(version, files=dict.fromkeys(names, CHANGED))
+
+
+def note_removal(directory: Path, name: str) -> None:
+    """Record that a secret is removed on purpose, so that it is not fetched again."""
+    with locked(directory):
+        state = read(directory)
+        if name in state.files:
+            write(directory, replace(state, files={**state.files, name: REMOVED}))
+
+
+def missing(directory: Path) -> list[str]:
+    """Return the secrets that the folder had, and that no command of Tandem has removed."""
+    files = read(directory).files
+    return sorted(name for name in files if files[name] != REMOVED and not (directory / name).exists())
+
+
+def lost(directory: Path) -> list[str]:
+    """Return the missing secrets if they were removed by mistake: one of them can't be replaced."""
+    names = missing(directory)
+    return names if any(map(is_irreplaceable, names)) else []
+
+
 def hashes(directory: Path) -> dict[str, str]:
     """Return the hashes of a store's files by secret."""
     return {name: hashlib.sha256(path.read_bytes()).hexdigest() for name, path in files_of(directory).items()}
@@ -54,6 +81,12 @@ def value_hash(key: str, content: bytes) -> str:
 def changed(state: Published, present: Mapping[str, str]) -> set[str]:
     """Return the secrets whose files were added, changed or removed since then."""
     return {name for name in {*state.files, *present} if state.files.get(name) != present.get(name)}
+
+
+def known(directory: Path) -> str:
+    """Return the fingerprint of the copy that has exactly the folder's secrets; empty after changes."""
+    state = read(directory)
+    return "" if changed(state, hashes(directory)) else state.fingerprint
 
 
 @dataclass(frozen=True)

@@ -10,7 +10,8 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-from .store import generate, make_private_directories, write_private
+from .private_files import make_private_directories, write_private
+from .store import generate
 
 # For pipelines, which keep no files.
 VARIABLE = "TANDEM_RECOVERY_KEY"
@@ -30,6 +31,12 @@ def find(platform: str, directory: Path | None = None) -> str | None:
         return given
     places = [folder() / platform, *([directory / FILE] if directory else [])]
     return next((path.read_text(encoding="utf-8").strip() for path in places if path.exists()), None)
+
+
+def platform_of(key: str) -> str | None:
+    """Return the id of the platform of which this user has this key, or None."""
+    kept = sorted(folder().glob("[0-9a-f]" * 32))
+    return next((path.name for path in kept if path.read_text(encoding="utf-8").strip() == key), None)
 
 
 def save(platform: str, key: str) -> None:

@@ -19,11 +19,11 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from .guarded import FORMER
 from .store import Store, generate
 
 NEXT = ".next"
 PREVIOUS = ".previous"
-FORMER = ".former"
 TEMPORARY = ".next"  # ends the names of temporary users
 # The platform sets these itself, also where the catalog has others.
 LOGINS = ("BROKER_USER", "DATABASE_DSN", "DATABASE_READ_DSN")

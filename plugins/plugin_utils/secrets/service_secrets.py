@@ -11,8 +11,8 @@ from typing import Any
 
 from ..problems import did_you_mean
 from . import identity
-from .archive import files_of
-from .store import PROVIDED, SecretError, Store, write_private
+from .private_files import files_of, write_private
+from .store import PROVIDED, SecretError, Store
 
 Services = Mapping[str, Mapping[str, Any]]
 

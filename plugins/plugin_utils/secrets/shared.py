@@ -8,7 +8,6 @@ A run begins with the newest version (`compare`), and saves new secrets on the h
 
 from __future__ import annotations
 
-import hashlib
 import json
 import os
 import time
@@ -17,16 +16,15 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ...module_utils.secret_copy import Histories, replaced_keys
 from ..version import collection_version
-from . import archive, comparison, identity, published, recovery_keys
+from . import archive, comparison, first_format, guarded, identity, published, recovery_keys
 from .comparison import UNCHANGED, Seen
 from .identity import Identity
+from .private_files import files_of, make_private_directories, write_private
 from .published import Published
-from .store import PUBLIC, SecretError, Store, make_private_directories, write_private
+from .store import PUBLIC, SecretError, Store, some_of
 
-AUTHORITY = "ca/ca.pem"
-# With which earlier versions of Tandem encrypted the copies on the hosts, which also have it.
-FORMER_KEY = "pgbackrest/cipher_pass"
 # Issued again when they are missing, so that a lost difference does not matter.
 DERIVED = "certificates/"
 REPLACED = ".replaced"
@@ -51,22 +49,31 @@ class SharedStore:
     def compare(self, seen: Seen, key: str | None = None) -> None:
         """Check that the hosts belong to the store's platform, and fetch the newest version of its secrets.
 
-        `key`: a recovery key that the user entered; it is kept if it is right. Raises `SecretError`, and then changes
-        nothing.
+        Also fetches secrets that the folder has lost. `key`: a recovery key that the user entered; it is kept if it is
+        right. Raises `SecretError`, and then no host may be changed.
         """
         comparison.check_version(seen, collection_version())
         own = identity.read(self.directory)
         comparison.check_platform(seen, own.platform if own else None)
+        lost = published.lost(self.directory)
         newest = comparison.newest(seen, published.read(self.directory).fingerprint)
-        if newest is not None:
-            self._fetch(newest, seen, key)
-        self._check_former(seen)
-        if identity.read(self.directory) is None and any(found["authority"] for found in seen.values()):
-            self._adopt(seen)
-        elif identity.read(self.directory) is None:
-            self._begin(encrypted=not archive.files_of(self.directory))
+        opened = self._fetch(newest["record"], seen, key) if newest else {}
+        if names := published.lost(self.directory):
+            raise SecretError(
+                f"{self.directory} lacks {some_of(names)}, and no host that responds has the newest copy of the "
+                f"secrets. {UNCHANGED} start the other hosts. If all are lost, move the folder away, and run tandem "
+                "secrets restore; without that, a deployment begins a new platform, which can't read the backups"
+            )
+        first_format.check(self.store, seen)
+        deployed = any(found["authority"] for found in seen.values())
+        if deployed and newest is None:
+            lost += first_format.fetch_missing(self.store, seen)
+        if identity.read(self.directory) is None:
+            self._begin(encrypted=not files_of(self.directory))
         if identity.key_of(self.directory) is None:
             raise SecretError(f"{identity.no_key(self.directory)}. Nothing was changed")
+        self._check_keys([opened, *(found["record"].get("keys", {}) for found in seen.values())])
+        self._note_missing(lost)
 
     def prepare(self, wanted: Iterable[Mapping[str, str]], seen: Seen | None = None) -> dict[str, Any]:
         """Create missing secrets, and return the record of the copy that the hosts need; empty if they have it.
@@ -114,7 +121,7 @@ class SharedStore:
         """Encrypt all secrets with the present recovery key, while some may have a former one."""
         own = identity.read(self.directory)
         if own and own.encrypted and recovery_keys.former(own.platform):
-            for name in archive.files_of(self.directory):
+            for name in files_of(self.directory):
                 if not name.endswith(PUBLIC):
                     self.store.write(name, self.store.read(name))
 
@@ -125,25 +132,26 @@ class SharedStore:
         if own is None or key is None:
             raise SecretError(identity.no_key(self.directory))
         contents = {name: self.store.read(name) for name in hashes}
-        packed = archive.pack(contents)
-        fingerprint = archive.fingerprint(packed)
-        content = archive.encrypt(packed, key)
+        fingerprint = archive.fingerprint(archive.pack(contents))
+        version = state.version + (fingerprint != state.fingerprint or disagree)
+        about = {
+            "fingerprint": fingerprint,
+            "tandem": collection_version(),
+            "keys": guarded.histories(contents),
+            "recovery_key": guarded.digest(key.encode()),
+        }
+        if disagree or any(record.get(name) != value for name, value in about.items()):
+            saved = {"by": self.by, "place": self.place, "at": int(time.time())}
+            record = {"platform": own.platform, "version": version, **about, **saved}
+        hidden = {
+            identity.FILE: json.dumps(asdict(Identity(own.platform, encrypted=False))),
+            published.FILE: json.dumps(asdict(published.restored(record["version"], contents))),
+            recovery_keys.FILE: f"{key}\n",
+        }
+        packed = archive.pack(contents | {name: text.encode() for name, text in hidden.items()})
+        content = archive.encrypt(packed, key, fingerprint)
         if archive.decrypt(content, key) != packed:
             raise SecretError("the copy of the secret store can't be decrypted again")
-        version = state.version + (fingerprint != state.fingerprint or disagree)
-        if disagree or (record.get("fingerprint"), record.get("tandem")) != (
-            fingerprint,
-            collection_version(),
-        ):
-            record = {
-                "platform": own.platform,
-                "version": version,
-                "fingerprint": fingerprint,
-                "tandem": collection_version(),
-                "by": self.by,
-                "place": self.place,
-                "at": int(time.time()),
-            }
         values = {name: published.value_hash(key, value) for name, value in contents.items()}
         folder = self.directory / PENDING
         make_private_directories(folder)
@@ -166,20 +174,18 @@ class SharedStore:
             "Keep a copy outside of the platform and of this computer: tandem secrets recovery-key"
         )
 
-    def _fetch(self, newest: Mapping[str, Any], seen: Seen, entered: str | None) -> None:
-        """Get the newest version of the secrets, if this folder does not have it."""
-        record, state = newest["record"], published.read(self.directory)
-        own = identity.read(self.directory)
-        has = own is not None and (
-            state.version > record["version"]
-            or (state.version, state.fingerprint) == (record["version"], record["fingerprint"])
-        )
-        if has and entered is None:
-            return
+    def _fetch(self, record: Mapping[str, Any], seen: Seen, entered: str | None) -> Histories:
+        """Get what the folder lacks of the copy with this record. Return the keys in it, if it was opened."""
+        state, own = published.read(self.directory), identity.read(self.directory)
+        is_same = (state.version, state.fingerprint) == (record["version"], record["fingerprint"])
+        has = own is not None and (is_same or state.version > record["version"])
+        copies = {found["copy"] for found in seen.values() if found["record"] == record} - {""}
+        if has and entered is None and not (is_same and copies):
+            return {}
         key = entered or identity.key_of(self.directory) or recovery_keys.find(record["platform"])
         if key is None:
             what = (
-                "Its secrets in this folder are outdated" if own else "This folder does not have its secrets"
+                "This folder does not have its secrets" if has or not own else "Its secrets here are outdated"
             )
             raise SecretError(
                 f"the platform was {comparison.deployment(seen)}. {what}, and this user does not have the recovery "
@@ -187,19 +193,25 @@ class SharedStore:
             )
         # After an interrupted change of the key, the hosts still have copies with the former one.
         keys = [key, *(recovery_keys.former(record["platform"]) if entered is None else [])]
-        opened = ((item, archive.decrypt(newest["copy"], item)) for item in keys if newest["copy"])
+        opened = ((item, archive.decrypt(copy, item)) for item in keys for copy in copies)
         key, packed = next(((item, found) for item, found in opened if found is not None), (key, None))
-        if packed is None and not has:
+        if packed is None:
+            if has and entered is None and not published.lost(self.directory):
+                return {}  # the run replaces a damaged copy
             raise SecretError(
                 f"this recovery key does not open the secrets of the platform, {comparison.deployment(seen)}. "
                 f"{UNCHANGED} tandem secrets join, with the key that `tandem secrets recovery-key` prints there"
             )
         if entered is not None:
             recovery_keys.save(record["platform"], entered)
-        if packed is not None:
-            # A copy of the same version does not have the changes that led to the one of this folder.
-            before = state if state.version < record["version"] else Published()
-            self._merge(archive.unpack(packed), record, key, before)
+        if has and not is_same:
+            return {}
+        remote = archive.secrets_of(archive.unpack(packed))
+        # Another copy of the same version does not have the changes that led to the one of this folder.
+        self._merge(
+            remote, record, key, state if is_same or state.version < record["version"] else Published()
+        )
+        return guarded.histories(remote)
 
     def _merge(
         self, remote: Mapping[str, bytes], record: Mapping[str, Any], key: str, state: Published
@@ -208,83 +220,80 @@ class SharedStore:
             identity.write(self.directory, Identity(record["platform"], encrypted=True))
             if key != recovery_keys.find(record["platform"]):
                 recovery_keys.save(record["platform"], key)
-        self.fetched = True
-        changed = published.changed(state, published.hashes(self.directory))
+        present = published.hashes(self.directory)
+        changed = published.changed(state, present) - set(published.lost(self.directory))
         local = {
             name: self.store.read(name)
-            for name in archive.files_of(self.directory)
             if name in changed or state.values.get(name) != published.value_hash(key, remote.get(name, b""))
+            else remote[name]
+            for name in present
         }
-        unchanged = set(archive.files_of(self.directory)) - set(local)
-        local |= {name: remote[name] for name in unchanged}
         merged = published.merge(local, changed, remote, state, key)
-        for name in {*local, *merged.contents}:
-            value = merged.contents.get(name)
-            if value is None:
-                self.store.place(name).unlink()
-            elif value != local.get(name):
-                self.store.write(name, value)
-        self._keep_replaced(merged.replaced)
-        hashes = published.hashes(self.directory)
-        same = {name: digest for name, digest in hashes.items() if merged.contents[name] == remote.get(name)}
-        values = {name: published.value_hash(key, value) for name, value in remote.items()}
-        published.write(self.directory, Published(record["version"], record["fingerprint"], same, values))
-
-    def _keep_replaced(self, replaced: Mapping[str, bytes]) -> None:
-        names = [name for name in sorted(replaced) if not name.startswith(DERIVED)]
-        for name in names:
-            path = self.directory / REPLACED / name
-            make_private_directories(path.parent)
-            write_private(path, self.store.encrypt(replaced[name]))
-        if names:
-            self.notices.append(
-                f"Somebody else has changed the same secrets: {', '.join(names)}. Their values are used; "
-                f"yours are in {self.directory / REPLACED}. To use yours: tandem secrets set"
-            )
-
-    def _check_former(self, seen: Seen) -> None:
-        """Check hosts of an earlier version, which do not know to which platform they belong, by their authority."""
-        path = self.directory / AUTHORITY
-        authority = hashlib.sha256(path.read_bytes()).hexdigest() if path.exists() else ""
-        # Without its certificate, the next run creates another authority.
-        known = (
-            {authority}
-            if authority or not self._former(seen)
-            else {found["authority"] for found in seen.values()}
-        )
-        strangers = [
-            host
-            for host, found in seen.items()
-            if found["authority"] and not found["record"] and found["authority"] not in known
-        ]
-        if strangers:
-            raise SecretError(
-                f"{', '.join(strangers)}: {comparison.deployment(seen, strangers)}, and {self.directory} does not have "
-                f"the secrets. {UNCHANGED} deploy from the folder with which they were deployed before, or copy its "
-                "secrets here. To use these hosts for another platform, install them anew"
-            )
-
-    def _former(self, seen: Seen) -> dict[str, bytes]:
-        """Return the secrets in copies that an earlier version of Tandem has saved on the hosts."""
-        if not (self.directory / FORMER_KEY).exists():
-            return {}
-        key = self.store.get(FORMER_KEY)
-        opened = [archive.decrypt(found["copy"], key) for found in seen.values() if found["copy"]]
-        return {
-            name: content for packed in opened if packed for name, content in archive.unpack(packed).items()
+        self._keep_replaced(local, merged)
+        written = {
+            name for name in {*local, *merged.contents} if merged.contents.get(name) != local.get(name)
         }
+        self.fetched = bool(written)
+        # Until the last one is there, the others count as lost.
+        for name in sorted(written, key=guarded.is_irreplaceable):
+            if name in merged.contents:
+                self.store.write(name, merged.contents[name])
+            else:
+                self.store.remove(name)
+        hashes = published.hashes(self.directory)
+        files = {
+            name: hashes[name] if merged.contents.get(name) == value else published.CHANGED
+            for name, value in remote.items()
+        }
+        files |= {name: state.files[name] for name in remote if name not in hashes}
+        values = {name: published.value_hash(key, value) for name, value in remote.items()}
+        published.write(self.directory, Published(record["version"], record["fingerprint"], files, values))
 
-    def _adopt(self, seen: Seen) -> None:
-        """Take over a platform of an earlier version."""
-        former, present = self._former(seen), archive.files_of(self.directory)
-        self._begin(encrypted=False)
-        for name in sorted(set(former) - set(present)):
-            path = self.store.place(name)
-            make_private_directories(path.parent)
-            # It may be encrypted with a password of the user's own.
-            write_private(path, former[name])
+    def _keep_replaced(self, local: Mapping[str, bytes], merged: published.Merged) -> None:
+        """Keep the values that give way to those of the platform, if somebody may still need them."""
+        folder = self.directory / REPLACED
+        gone = replaced_keys(guarded.histories(local), guarded.histories(merged.contents))
+        keys = [name for name in gone if name != guarded.AUTHORITY_KEY]
+        others = [
+            name for name in sorted(merged.replaced) if not name.startswith(DERIVED) and name not in keys
+        ]
+        for name in (*keys, *others):
+            make_private_directories((folder / name).parent)
+            write_private(folder / name, self.store.encrypt(local[name]))
+        if keys:
             self.notices.append(
-                f"The secret {name} was missing in {self.directory}. It was restored from the hosts"
+                f"The platform has another {', '.join(keys)} than this folder had, and no rotation has changed it. "
+                f"Keep {folder}: only the values there open backups that were made with them"
+            )
+        if others:
+            self.notices.append(
+                f"Somebody else has changed the same secrets: {', '.join(others)}. Their values are used; "
+                f"yours are in {folder}. To use yours: tandem secrets set"
+            )
+
+    def _check_keys(self, known: Iterable[Histories]) -> None:
+        """Refuse a CA or a key of backups that is not what the hosts know, unless a rotation has changed it."""
+        names = filter(guarded.KEYS.fullmatch, files_of(self.directory))
+        own = guarded.histories({name: self.store.read(name) for name in names})
+        if replaced := sorted({name for keys in known for name in replaced_keys(keys, own)}):
+            raise SecretError(
+                f"{self.directory} has another {', '.join(replaced)} than the platform. Its certificates and backups "
+                f"need their own keys. {UNCHANGED} move these files out of the folder; the next run fetches the right "
+                "ones. To change them: tandem secrets rotate ca backups"
+            )
+
+    def _note_missing(self, lost: Iterable[str]) -> None:
+        """Say what was fetched again, and what the run will replace."""
+        if names := [name for name in lost if self.store.place(name).exists()]:
+            self.fetched = True
+            self.notices.append(
+                f"{self.directory} lacked {some_of(names)}. The values were fetched from the hosts. To change "
+                "secrets: tandem secrets set, or tandem secrets rotate"
+            )
+        if names := [name for name in published.missing(self.directory) if not name.startswith(DERIVED)]:
+            self.notices.append(
+                f"{self.directory} lacks {some_of(names)}. A deployment replaces removed passwords by new ones. To "
+                "change them without failed requests: tandem secrets rotate"
             )
 
 

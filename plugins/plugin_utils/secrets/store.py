@@ -7,18 +7,18 @@ The folder is private (0700), so are the files (0600). Values are never logged a
 
 from __future__ import annotations
 
-import fcntl
-import os
 import re
 import secrets
-import tempfile
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
+
+from . import published
+from .guarded import is_irreplaceable
+from .private_files import locked, make_private_directories, write_private
 
 KINDS = ("random", "ec-p256")
 PROVIDED = "provided"  # by the owner of the platform, never generated
@@ -26,8 +26,8 @@ RANDOM_LENGTH = 32
 # 32 characters out of 62: about 190 bits, with nothing that a shell, a DSN or a URL would have to quote.
 RANDOM_ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
 PART = re.compile(r"[A-Za-z0-9_][A-Za-z0-9._@-]*")
-LOCK = ".lock"
 PUBLIC = ".pem"
+SHOWN = 8  # names in a message
 
 
 class SecretError(Exception):
@@ -63,7 +63,7 @@ class Store:
             raise SecretError(f"secret {name}: {error.strerror} ({path})") from None
         if not value.strip():
             raise SecretError(
-                f"secret {name}: {path} is empty. Next: remove it; the next run generates a new one."
+                f"secret {name}: {path} is empty. Next: remove it; the next run fetches or generates it."
             )
         # A file that was written by hand may end with a newline; spaces can be part of a password.
         return value if kind != "random" else value.removesuffix("\n")
@@ -123,15 +123,25 @@ class Store:
 
     def rename(self, name: str, new: str) -> None:
         """Put a secret in the place of another one, in one step."""
+        published.note_removal(self.directory, name)
         with locked(self.directory):
             self._path(name).replace(self._path(new))
 
     def remove(self, name: str) -> bool:
-        """Remove a secret; return whether it existed."""
-        path = self._path(name)
-        found = path.exists()
-        path.unlink(missing_ok=True)
-        return found
+        """Remove a secret, also from the next copy on the hosts; return whether it existed."""
+        path = self.place(name)
+        if not path.exists():
+            return False
+        published.note_removal(self.directory, name)
+        path.unlink()
+        return True
+
+    def check_complete(self) -> None:
+        """Raise `SecretError` if the folder has lost secrets that the hosts have."""
+        if names := published.lost(self.directory):
+            raise SecretError(
+                f"{self.directory} lacks {some_of(names)}. Next: tandem deploy --check fetches them from the hosts"
+            )
 
     def _path(self, name: str) -> Path:
         parts = name.split("/")
@@ -143,12 +153,19 @@ class Store:
         return self.directory.joinpath(*parts)
 
     def _make(self, path: Path, kind: str) -> None:
+        self.check_complete()
         make_private_directories(path.parent)
         with locked(self.directory):
             if path.exists():  # another process was faster
                 return
             value = generate(kind)
             write_private(path, self.encrypt(value.encode()))
+
+
+def some_of(names: Sequence[str]) -> str:
+    """Return the first names of secrets for a message; those that can't be replaced come first."""
+    first = sorted(names, key=lambda name: (not is_irreplaceable(name), name))[:SHOWN]
+    return ", ".join(first) + (f" and {len(names) - SHOWN} more" if len(names) > SHOWN else "")
 
 
 def generate(kind: str) -> str:
@@ -177,35 +194,3 @@ def public_key(name: str, private_pem: str) -> str:
         .public_bytes(serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo)
         .decode()
     )
-
-
-def make_private_directories(path: Path) -> None:
-    """Make a directory and its missing parents, readable by the owner alone."""
-    missing = [directory for directory in [path, *path.parents] if not directory.exists()]
-    for directory in reversed(missing):
-        directory.mkdir(mode=0o700, exist_ok=True)
-
-
-@contextmanager
-def locked(directory: Path) -> Iterator[None]:
-    """Keep other processes that write to this store waiting."""
-    descriptor = os.open(directory / LOCK, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
-    try:
-        fcntl.flock(descriptor, fcntl.LOCK_EX)
-        yield
-    finally:
-        os.close(descriptor)
-
-
-def write_private(path: Path, content: bytes) -> None:
-    """Write a file of mode 0600 in one step: others see nothing or all of it."""
-    descriptor, temporary = tempfile.mkstemp(prefix=".", dir=path.parent)
-    try:
-        with os.fdopen(descriptor, "wb") as stream:
-            stream.write(content)
-            stream.flush()
-            os.fsync(stream.fileno())
-        Path(temporary).replace(path)
-    except BaseException:
-        Path(temporary).unlink(missing_ok=True)
-        raise

@@ -4,7 +4,9 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import authority
+from ansible_collections.tandem.platform.plugins.module_utils.secret_copy import replaced_keys
+from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import authority, guarded
+from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.private_files import files_of
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.store import Store
 
 ISSUE = """
@@ -57,3 +59,20 @@ def test_both_are_trusted_until_the_end(store, tmp_path):
     authority.retire(store)
     assert accepted(store, tmp_path, "new")
     assert not accepted(store, tmp_path, "old")
+
+
+def test_hosts_accept_only_the_authority_of_a_rotation(store):
+    """Also those that have missed one."""
+
+    def keys():
+        return guarded.histories({name: store.read(name) for name in files_of(store.directory)})
+
+    first = keys()
+    for step in (authority.start, authority.switch, authority.retire) * 2:
+        step(store)
+        assert replaced_keys(first, keys()) == []
+    rotated = keys()
+    assert len(set(rotated[authority.KEY])) == 3
+    assert replaced_keys(rotated, first) == [authority.KEY]
+    store.put(authority.KEY, "another")
+    assert replaced_keys(rotated, keys()) == [authority.KEY]

@@ -9,10 +9,10 @@ import tarfile
 import pytest
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.archive import (
     encrypt,
-    files_of,
     fingerprint,
 )
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.archive import pack as pack_files
+from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.private_files import files_of
 
 KEY = "the-key-that-the-operator-keeps"
 

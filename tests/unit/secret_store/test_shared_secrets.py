@@ -8,94 +8,17 @@ import tarfile
 from io import BytesIO
 
 import pytest
-from ansible.parsing.dataloader import DataLoader
 from ansible_collections.tandem.platform.plugins.module_utils import secret_copy
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import (
     archive,
     identity,
-    published,
+    private_files,
     recovery_keys,
     shared,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.shared import SharedStore
-from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.store import SecretError, Store
+from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.store import SecretError
 
-WANTED = [{"name": name, "kind": "random"} for name in ("postgres/shop", "rabbitmq/erlang_cookie")]
-
-
-class Host:
-    """A host with its folders."""
-
-    def __init__(self, folder):
-        self.folder, self.authority = folder / "tandem-secrets", folder / "ca.pem"
-        folder.mkdir()
-
-    def read(self, known=""):
-        return secret_copy.read(known, self.folder, self.authority)
-
-    def save(self, directory):
-        record, copy = shared.pending(directory)
-        if secret_copy.outdated(record, self.folder):
-            secret_copy.write(record, copy, self.folder)
-
-
-class Controller:
-    """A user with a home folder and a project folder."""
-
-    def __init__(self, home, monkeypatch, hosts):
-        self.home, self.directory = home, home / "shop" / ".secrets"
-        self.hosts, self.monkeypatch = hosts, monkeypatch
-
-    @property
-    def shared(self):
-        self.monkeypatch.setenv("XDG_CONFIG_HOME", str(self.home / "config"))
-        loader = DataLoader()
-
-        def decrypt(path):
-            vault = identity.open_vault(loader, self.directory)
-            content = path.read_bytes()
-            return vault.decrypt(content) if vault.is_encrypted(content) else content
-
-        store = Store(self.directory, lambda plain: identity.encrypt(loader, self.directory, plain), decrypt)
-        return SharedStore(store, f"{self.home.name}@laptop", str(self.directory.parent))
-
-    def compare(self, key=None):
-        found = self.shared
-        known = published.read(self.directory).fingerprint
-        found.compare({str(number): host.read(known) for number, host in enumerate(self.hosts)}, key)
-        return found
-
-    def deploy(self, *secrets, fails=False):
-        """Do what a run does with the secrets; return their values."""
-        found = self.compare()
-        wanted = [*WANTED, *({"name": name, "kind": "random"} for name in secrets)]
-        seen = {str(number): host.read() for number, host in enumerate(self.hosts)}
-        if found.prepare(wanted, seen):
-            for host in self.hosts:
-                host.save(self.directory)
-            if not fails:
-                found.confirm()
-        return {secret["name"]: found.store.get(secret["name"]) for secret in wanted}
-
-    @property
-    def key(self):
-        self.monkeypatch.setenv("XDG_CONFIG_HOME", str(self.home / "config"))
-        return identity.key_of(self.directory)
-
-
-@pytest.fixture
-def hosts(tmp_path):
-    return [Host(tmp_path / name) for name in ("msk1", "spb1", "wit1")]
-
-
-@pytest.fixture
-def new(tmp_path, monkeypatch, hosts):
-    monkeypatch.delenv(recovery_keys.VARIABLE, raising=False)
-    return lambda name, on=None: Controller(tmp_path / name, monkeypatch, on or hosts)
-
-
-def files_of(host):
-    return {path: path.read_bytes() for path in host.folder.rglob("*") if path.is_file()}
+from tests.unit.secret_store.world import WANTED, Host, files_of
 
 
 def test_a_new_store_is_encrypted_and_its_key_is_elsewhere(new):
@@ -136,7 +59,7 @@ def test_a_colleague_needs_the_key_and_nothing_else(new):
     values = ann.deploy()
     with pytest.raises(SecretError, match=r"last deployed by ann@laptop .* from .*tandem secrets join"):
         bob.deploy()
-    assert not bob.directory.exists() or not archive.files_of(bob.directory)
+    assert not bob.directory.exists() or not private_files.files_of(bob.directory)
     with pytest.raises(SecretError, match="does not open"):
         bob.compare("a wrong key")
     bob.compare(ann.key)
@@ -203,26 +126,8 @@ def test_a_host_that_was_away_gets_the_copy(new, hosts):
     assert hosts[2].read()["record"] == hosts[0].read()["record"] != {}
 
 
-@pytest.fixture
-def released(new, hosts):
-    """A platform as an earlier version has deployed it: plain files, and copies whose key the hosts have."""
-    ann = new("ann")
-    store = Store(ann.directory, lambda plain: plain, lambda path: path.read_bytes())
-    store.put("ca/ca.pem", "authority")
-    store.put("pgbackrest/cipher_pass", "known to hosts")
-    store.put("postgres/shop", "former")
-    packed = archive.pack({name: path.read_bytes() for name, path in archive.files_of(ann.directory).items()})
-    for host in hosts:
-        host.authority.write_text("authority")
-    for host in hosts[1:]:
-        host.folder.mkdir()
-        for name in ("secrets.vault", "secrets.vault.20260101T000000Z.bak"):
-            (host.folder / name).write_text(archive.encrypt(packed, "known to hosts"))
-    return ann
-
-
 def test_the_controller_of_an_earlier_version_goes_on(released, hosts):
-    before = {path: path.read_bytes() for path in archive.files_of(released.directory).values()}
+    before = {path: path.read_bytes() for path in private_files.files_of(released.directory).values()}
     assert released.deploy()["postgres/shop"] == "former"
     assert {path: path.read_bytes() for path in before} == before
     for host in hosts:
