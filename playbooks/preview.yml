@@ -1,7 +1,8 @@
 ---
 # Deploys a branch as a preview, with a database and a host name of its own (docs/staging.md):
 #   ansible-playbook tandem.platform.preview -e branch=feature/cart
-# Options: -e service=NAME, if several services have routes; -e app=FOLDER with the code; -e days=7 until it expires.
+# Options: -e service=NAME, if several services have routes; -e app=FOLDER with the code; -e days=7 until it expires;
+# -e trust_branch=true builds it like a service of the catalog.
 # With -e remove=true, it removes the preview. If another deployment is running, it waits.
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml

@@ -12,6 +12,9 @@
         machines: "{{ platform.views | tandem.platform.service_machines(hostvars, ansible_play_hosts) }}"
         secrets_directory: "{{ platform_secrets_dir }}"
         reads: "{{ platform_build_reads | default(none) }}"
+        untrusted: >-
+          {{ [] if trust_branch | default(false) | bool else
+             platform.apps | map(attribute='service') | difference(platform.catalog_services) }}
         # A service that is deployed by its name gets its present code after a rollback, too.
         last_deployments: >-
           {{ [] if deploy_services is defined else

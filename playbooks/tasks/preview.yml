@@ -32,6 +32,8 @@
     service: "{{ service | default('') }}"
     app: "{{ app | default(omit, true) }}"
     days: "{{ days | default(7) }}"
+    trusted: "{{ trust_branch | default(false) }}"
+    reads: "{{ platform_build_reads | default(none) }}"
   run_once: true
   register: previews_changed
 

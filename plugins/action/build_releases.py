@@ -14,13 +14,13 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build import (
-    App,
     ReleaseError,
     common_machine,
     make_all,
 )
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache, default_folder
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.deployer import commits, deployer
+from ansible_collections.tandem.platform.plugins.plugin_utils.releases.inputs import App
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.rollbacks import active, notice
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sandbox import Sandbox
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.target import Target
@@ -66,11 +66,12 @@ class ActionModule(ActionBase):
                 "cache": {"type": "path"},
                 "secrets_directory": {"type": "path", "default": ""},
                 "reads": {"type": "list", "elements": "str"},
+                "untrusted": {"type": "list", "elements": "str", "default": []},
                 "last_deployments": {"type": "list", "elements": "dict", "default": []},
             }
         )
         folder = Path(arguments["cache"]) if arguments["cache"] else default_folder()
-        sandbox = Sandbox.find(arguments["secrets_directory"], arguments["reads"])
+        untrusted = arguments["untrusted"]
         cache = Cache(folder)
         try:
             apps = [
@@ -83,7 +84,12 @@ class ActionModule(ActionBase):
                 )
                 for app in arguments["apps"]
             ]
-            releases = make_all(apps, cache, sandbox)
+            releases, unprotected = [], False
+            for branch in {app.service in untrusted for app in apps}:
+                sandbox = Sandbox.find(arguments["secrets_directory"], arguments["reads"], branch)
+                made = make_all([app for app in apps if (app.service in untrusted) == branch], cache, sandbox)
+                unprotected |= not (branch or sandbox.program) and any(release.built for release in made)
+                releases += made
         except ReleaseError as error:
             raise AnsibleActionFail(
                 f"The releases could not be built; nothing was changed.\n{error}"
@@ -91,16 +97,17 @@ class ActionModule(ActionBase):
         result["changed"] = False
         result["built"] = [release.service for release in releases if release.built]
         result["warnings"] = [notice for release in releases for notice in release.notices]
-        if result["built"] and not sandbox.program:
+        if unprotected:
             result["warnings"].append(NO_SANDBOX)
+        sites = [app.service for app in apps if app.kind == "site"]
         result["releases"] = {
             release.service: {
                 "id": release.id,
                 "archive": release.archive,
                 "static": release.static,
-                "site": app.kind == "site",
+                "site": release.service in sites,
             }
-            for app, release in zip(apps, releases, strict=True)
+            for release in releases
         }
         sources = {app.service: Path(app.source) for app in apps}
         rolled_back = {

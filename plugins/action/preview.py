@@ -20,9 +20,19 @@ from ansible.plugins.action import ActionBase
 from ..plugin_utils.model import previews
 from ..plugin_utils.other_plugins import secret_lookup
 from ..plugin_utils.previews import changed, cleaned, ended, service_of
+from ..plugin_utils.releases import build
+from ..plugin_utils.releases.boundary import Boundary, BoundaryError
 from ..plugin_utils.releases.branches import BranchError, folder_of
 from ..plugin_utils.releases.deployer import deployer
+from ..plugin_utils.releases.inputs import App
+from ..plugin_utils.releases.sandbox import Sandbox
 from ..plugin_utils.secrets.private_files import files_of
+
+
+def app_of(platform: dict[str, Any], preview: previews.Preview) -> dict[str, Any]:
+    """Return the app of a preview's original."""
+    (app,) = (app for app in platform["apps"] if app["service"] == preview.service)
+    return dict(app)
 
 
 class ActionModule(ActionBase):
@@ -43,6 +53,8 @@ class ActionModule(ActionBase):
                 "service": {"type": "str", "default": ""},
                 "app": {"type": "path"},
                 "days": {"type": "float", "default": 7},
+                "trusted": {"type": "bool", "default": False},
+                "reads": {"type": "list", "elements": "str"},
             }
         )
         now = time.time()
@@ -62,22 +74,35 @@ class ActionModule(ActionBase):
             expires = int(now + arguments["days"] * previews.DAY) if arguments["step"] == "add" else None
             known, preview = changed(known, platform["services"], service, branch, expires, deployer())
             if expires:
-                result["apps"] = {preview.name: self._folder(platform, preview, arguments["app"])}
-        except (previews.NoPreview, BranchError) as error:
+                folder = self._folder(platform, preview, arguments["app"])
+                if not arguments["trusted"]:
+                    self._check(platform, preview, folder, arguments["reads"])
+                result["apps"] = {preview.name: str(folder.resolve())}
+        except (previews.NoPreview, BranchError, BoundaryError, build.ReleaseError) as error:
             raise AnsibleActionFail(f"{previews.as_text(branch)}: {error}. Nothing was changed") from None
         result["names"] = [preview.name]
         result["records"] = previews.records(known.values(), now)
         return result
 
-    def _folder(self, platform: dict[str, Any], preview: previews.Preview, given: str | None) -> str:
+    def _folder(self, platform: dict[str, Any], preview: previews.Preview, given: str | None) -> Path:
         """Return the folder with the code. Ansible removes its own folder, which has worktrees, at the end."""
         if given:
-            return str(Path(given).resolve())
-        (app,) = (app for app in platform["apps"] if app["service"] == preview.service)
+            return Path(given).absolute()
+        app = app_of(platform, preview)
         if app["source_kind"] not in ("folder", "site"):
             raise BranchError(f"{preview.service} is no folder, but {app['source']}. Next: use --app")
         place = Path(tempfile.mkdtemp(prefix="preview-", dir=constants.DEFAULT_LOCAL_TMP))
-        return str(folder_of(Path(app["source"]), preview.branch, place / "tree"))
+        return folder_of(Path(app["source"]), preview.branch, place / "tree")
+
+    def _check(
+        self, platform: dict[str, Any], preview: previews.Preview, folder: Path, reads: list[str] | None
+    ) -> None:
+        """Refuse code that leaves its repository, before anything else reads it."""
+        sandbox = Sandbox.find(platform["secrets_dir"], reads, branch=True)
+        Boundary.of(folder, sandbox.hidden)
+        if folder.is_dir():
+            kind = "site" if app_of(platform, preview)["source_kind"] == "site" else "folder"
+            build.check(App(preview.service, kind, str(folder)), sandbox)
 
     def _forget_secrets(self, names: list[str], variables: dict[str, Any]) -> None:
         """Remove the secrets of ended previews from the secret store, and so from the next copy on the hosts."""

@@ -77,6 +77,13 @@ options:
         C(platform_build_reads). Without it, builds can read the environment and the home folder.
     type: list
     elements: str
+  untrusted:
+    description:
+      - Services whose code is that of a branch. Its links, local packages and locks can't leave its repository, and its
+        builds need the sandbox, in which they see only programs and I(reads).
+    type: list
+    elements: str
+    default: []
   last_deployments:
     description:
       - For each host, C(last_deployments) of the result of M(tandem.platform.host_state). A service that was

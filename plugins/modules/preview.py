@@ -41,6 +41,14 @@ options:
     description: After how many days the preview expires.
     type: float
     default: 7
+  trusted:
+    description: Accept code whose links, local packages or lock lead out of its repository.
+    type: bool
+    default: false
+  reads:
+    description: As for M(tandem.platform.build_releases); the lock of the branch can use these variables.
+    type: list
+    elements: str
 author:
   - The Tandem authors
 """

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import re
 import shutil
-import subprocess
 import sys
 from collections.abc import Callable, Iterable
 from pathlib import Path
@@ -82,9 +81,8 @@ def lock_packages(command: str) -> None:
     click.echo(f"Locking its packages: {command}")
     # The lock begins with the command that renews it.
     environment = {**os.environ, "UV_CUSTOM_COMPILE_COMMAND": command}
-    done = subprocess.run(
-        ["/bin/sh", "-c", command], env=environment, capture_output=True, text=True, check=False
-    )
+    run = collection_module("releases.children").run
+    done = run(["/bin/sh", "-c", command], env=environment, capture_output=True, text=True)
     if done.returncode != 0:
         shown = collection_module("releases.tool_output").cause(done.stderr)
         advice = collection_module("releases.locking").lock_advice(done.stderr)

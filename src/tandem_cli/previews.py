@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import Any
 
 import click
@@ -19,7 +20,7 @@ TAGS = "certificates,firewall,postgres,rabbitmq,valkey,haproxy,services,nginx,dn
 @click.option(
     "--app",
     metavar="FOLDER",
-    type=click.Path(exists=True, resolve_path=True),
+    type=click.Path(exists=True, path_type=Path),
     help="Deploy this folder in the place of that of BRANCH.",
 )
 @click.option(
@@ -28,13 +29,19 @@ TAGS = "certificates,firewall,postgres,rabbitmq,valkey,haproxy,services,nginx,dn
     type=click.FloatRange(min=0, max=365, min_open=True),
     help="Keep it for so many days after this command.  [default: 7]",
 )
+@click.option(
+    "--trusted",
+    is_flag=True,
+    help="The code is your own: build it like a service of the catalog, with your files and logins.",
+)
 @playbook_options
 def preview(
     branch: str | None,
     remove: bool,
     service: str | None,
-    app: str | None,
+    app: Path | None,
     expires: float | None,
+    trusted: bool,
     **options: Any,
 ) -> None:
     """Deploy BRANCH as a preview, with a host name and a database of its own; without BRANCH, list all previews.
@@ -42,7 +49,7 @@ def preview(
     The settings are those of the service in the catalog. The code is that of the branch, also if another one is checked
     out. Run it again after a change.
     """
-    given = remove or service or app or expires
+    given = remove or service or app or expires or trusted
     if branch is None and given:
         raise click.UsageError("Missing argument: BRANCH.")
     if not branch:
@@ -62,6 +69,7 @@ def preview(
         branch={"__ansible_unsafe": branch},
         remove=remove or None,
         service=service,
-        app=app and {"__ansible_unsafe": app},
+        app=app and {"__ansible_unsafe": str(app.absolute())},
+        trust_branch=trusted or None,
         days=expires,
     )

@@ -8,19 +8,15 @@ manifest that the code reads, becomes an archive of the release, for the edges.
 
 from __future__ import annotations
 
-import os
 import re
 import shutil
-import subprocess
 import tarfile
 from collections.abc import Iterator
 from pathlib import Path
 
+from . import npm
 from .sandbox import Sandbox
-from .tool_output import cause
 
-TIMEOUT_SECONDS = 1200
-NPM_FILES = "lib/node_modules"  # beside the folder of Node.js, in its own releases
 MANIFEST = "manifest.json"  # names of files by what the code calls them: part of the wheel, not for browsers
 # What a URL and any file system take as it is. A leading dot would hide a file.
 NAME = re.compile(r"[A-Za-z0-9_-][A-Za-z0-9._-]*")
@@ -33,58 +29,12 @@ class AssetsError(Exception):
 
 
 def build(folder: Path, sandbox: Sandbox) -> None:
-    """Run the bundler in a folder with package.json and package-lock.json. Raises `AssetsError`."""
+    """Run the bundler in a folder with package.json and package-lock.json. Raises `NpmError`."""
     # The bundler is a development dependency, which a machine set up for production would leave out.
-    # Scripts of packages would run with the user's rights, beside the secrets.
-    npm(folder, Sandbox(), "ci", "--include=dev", "--ignore-scripts", "--no-audit", "--no-fund")
-    npm(folder, sandbox, "run", "build")
+    npm.install(folder, sandbox, "--include=dev")
+    npm.run(folder, sandbox, "run", "build")
     # Tens of thousands of files that no wheel needs, whatever its build backend thinks.
     shutil.rmtree(folder / "node_modules", ignore_errors=True)
-
-
-def npm(folder: Path, sandbox: Sandbox, *arguments: str) -> None:
-    """Run npm in a folder. Raises `AssetsError` with the end of its output."""
-    program = shutil.which("npm")
-    if program is None:
-        raise AssetsError(
-            "npm, which builds static files and projects for Node.js, is not installed on the controller. "
-            "Next: apt-get install --no-install-recommends nodejs npm"
-        )
-    environment = sandbox.environment()
-    node = _managed_node(folder) if sandbox.reads is not None else None
-    readable = [node, node.parent / NPM_FILES] if node else []
-    if node:  # the manager's files are hidden, so the build starts it directly
-        program = "npm"
-        environment["PATH"] = f"{node}{os.pathsep}{environment['PATH']}"
-    try:
-        done = subprocess.run(
-            sandbox.wrap([program, *arguments], folder, readable),
-            cwd=folder,
-            env={**environment, "CI": "1", "npm_config_update_notifier": "false"},
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            timeout=TIMEOUT_SECONDS,
-            text=True,
-            check=False,
-        )
-    except subprocess.TimeoutExpired:
-        raise AssetsError(f"npm {arguments[0]} did not end within {TIMEOUT_SECONDS} s") from None
-    if done.returncode != 0:
-        advice = sandbox.advice(done.stdout, readable)
-        raise AssetsError(f"npm {' '.join(arguments[:2])} failed:\n{cause(done.stdout)}{advice}")
-
-
-def _managed_node(folder: Path) -> Path | None:
-    """Return the folder of the Node.js that a version manager starts in `folder`; None if PATH has it itself."""
-    command = ["node", "--print", "process.execPath"]
-    try:
-        done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=True)
-    except (OSError, subprocess.CalledProcessError):
-        return None  # npm reports it
-    found = Path(done.stdout.strip()).parent
-    on_path = str(found) in os.environ["PATH"].split(os.pathsep)
-    return found if (found.parent / NPM_FILES).is_dir() and not on_path else None
 
 
 def pack(folder: Path, archive: Path) -> None:

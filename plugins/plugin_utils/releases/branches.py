@@ -5,8 +5,10 @@
 from __future__ import annotations
 
 import os
-import subprocess
 from pathlib import Path
+
+from . import children
+from .git import NO_HOOKS
 
 REMOTE = "origin"
 
@@ -26,17 +28,16 @@ def folder_of(project: Path, branch: str, place: Path) -> Path:
             f"{project} is in no Git repository. Next: use --app with a folder that has the branch"
         )
     if _git(project, "symbolic-ref", "--quiet", "HEAD") == f"refs/heads/{branch}":
-        return project
+        return project.resolve()
     commit = _commit(project, branch)
     if commit is None:
         raise BranchError(f"{top} does not have this branch. Next: git fetch {REMOTE}, or use --app")
     _git(project, "worktree", "prune")
-    done = subprocess.run(
-        ["git", "-C", top, "worktree", "add", "--quiet", "--detach", str(place), commit],
+    done = children.run(
+        ["git", *NO_HOOKS, "-C", top, "worktree", "add", "--quiet", "--detach", str(place), commit],
         capture_output=True,
         text=True,
         errors="surrogateescape",
-        check=False,
     )
     if done.returncode:
         raise BranchError(f"git can't check it out: {done.stderr.strip()}")
@@ -61,11 +62,10 @@ def _git(project: Path, *words: str) -> str | None:
     """Return what git prints, or None if it fails."""
     folder = project if project.is_dir() else project.parent
     try:
-        done = subprocess.run(
+        done = children.run(
             ["git", "-C", folder, *words],
             capture_output=True,
             env={**os.environ, "GIT_TERMINAL_PROMPT": "0"},
-            check=False,
         )
     except FileNotFoundError:
         raise BranchError("git is not installed. Next: install it, or use --app") from None

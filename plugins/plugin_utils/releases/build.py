@@ -10,13 +10,12 @@ that stays the same nothing is built or downloaded, and no index is asked.
 from __future__ import annotations
 
 import hashlib
-import json
 import shutil
 import sysconfig
 import tempfile
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, field
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 from threading import Lock as Mutex
@@ -24,22 +23,19 @@ from typing import Any, TypeVar
 
 from packaging.requirements import Requirement
 
-from . import assets, dockerfiles, folder_wheel, git, images, left_out, not_fetched, pip, programs, sites
+from . import assets, dockerfiles, folder_wheel, git, images, left_out, not_fetched, npm, pip, programs, sites
 from .backend import build_lock
+from .boundary import Boundary, BoundaryError
 from .cache import Cache
-from .files import ignored_links
-from .layout import is_node_project
-from .lock import Commit, Lock, LockError, Pin, local_folders, parse_lock
-from .locking import MAKE_LOCK, lock_command, lock_file
-from .sandbox import Sandbox
-from .sources import Project, SourceError, copy_files, hashed, read_node, read_project, read_site, with_local
+from .files import links_out
+from .inputs import App, Inputs, make_lock, read_inputs, read_lock
+from .lock import Commit, Lock, LockError, Pin
+from .sandbox import Sandbox, SandboxError
+from .sources import Project, SourceError, copy_files, read_project
 from .target import Target
-from .texts import decoded, remove_mark
-from .wheel import Metadata, Wheel, WheelError, identify, missing, read_metadata
+from .texts import remove_mark
+from .wheel import Metadata, Wheel, WheelError, missing, read_metadata
 
-# Part of every id: raise it when the same inputs shall give another release.
-BUILDER = 1
-ID_LENGTH = 12
 PARALLEL = 4
 AS_FOLDER = (
     "If this is an application and no library: add `[tool.tandem]` with `package = false` to {file}, "
@@ -49,73 +45,20 @@ NOT_COMPILED = (
     "{folder}: {names} can't start, because releases run no installation scripts, which would make its compiled part. "
     "Next: use a version that contains it, or run `npm rebuild` in the script `build` (docs/services.md)"
 )
+LINKED_FOLDER = (
+    "{link} is a link out of the repository, so the release does not have it. "
+    "Next: replace it with the folder"
+)
+LINKED_FILE = (
+    "{link} is a link out of the repository. The release has its content, which all services of a host can read. "
+    "Next: replace it with the file; for a secret, use `secrets` in the catalog"
+)
 Item = TypeVar("Item")
 Made = TypeVar("Made")
 
 
 class ReleaseError(Exception):
     """One or more releases can't be built; the message contains each service, the cause and the fix."""
-
-
-@dataclass(frozen=True)
-class App:
-    """What a catalog entry's `app:` or `image:` is.
-
-    `kind` is folder (or a single program), archive, wheel, requirement, site or image, `source` a path. That of a
-    requirement ends with name==version; only its lock exists, as `<source>.lock`. That of an image can be a reference;
-    `image`: what its catalog entry allows it (`images.check`).
-    """
-
-    service: str
-    kind: str
-    source: str
-    target: Target = field(default_factory=Target)
-    image: Mapping[str, Any] = field(default_factory=dict, hash=False)
-
-    @property
-    def folder(self) -> Path:
-        """Return the folder with the lock."""
-        return Path(self.source) if Path(self.source).is_dir() else Path(self.source).parent
-
-    @property
-    def requirement(self) -> str:
-        """Return name==version; empty for other kinds."""
-        return Path(self.source).name if self.kind == "requirement" else ""
-
-
-@dataclass(frozen=True)
-class Inputs:
-    """Everything a release is made from; `projects[0]` is the app where it is a folder."""
-
-    app: App
-    lock: str = ""
-    projects: tuple[Project, ...] = ()
-    wheel: Wheel | None = None
-    program: str = ""  # the hash of the files of a program that is no Python package
-    files: tuple[str, ...] = ()  # those of a program's folder
-
-    @property
-    def id(self) -> str:
-        """The release's id; where the app lies plays no part in it."""
-        facts = {
-            "builder": BUILDER,
-            "service": self.app.service,
-            "python": self.app.target.python,
-            "machine": self.app.target.machine,
-            "lock": self.lock,
-            "projects": [(project.name, project.digest) for project in self.projects],
-            "wheel": self.wheel.sha256 if self.wheel else "",
-            "requirement": self.app.requirement,
-            **({"program": self.program} if self.program else {}),
-        }
-        return hashlib.sha256(json.dumps(facts, sort_keys=True).encode()).hexdigest()[:ID_LENGTH]
-
-    @property
-    def static(self) -> str:
-        """The hash by which the cache knows the app's static files; empty where there are none."""
-        if self.app.kind == "site":
-            return f"site-{self.program}"
-        return self.projects[0].digest if self.projects and self.projects[0].assets else ""
 
 
 @dataclass(frozen=True)
@@ -139,11 +82,12 @@ def make_all(apps: Sequence[App], cache: Cache, sandbox: Sandbox | None = None) 
 
     Raises `ReleaseError` with every problem.
     """
-    inputs = _each(apps, read_inputs, lambda app: app.service)
+    sandbox = sandbox or Sandbox()
+    inputs = _each(apps, partial(read_inputs, sandbox=sandbox), lambda app: app.service)
     known = {item.app.service: _cached(cache, item) for item in inputs}
     todo = [item for item in inputs if not known[item.app.service]]
     if todo:
-        _Maker(cache, sandbox or Sandbox()).make(todo)
+        _Maker(cache, sandbox).make(todo)
     _each([item for item in inputs if item.app.kind == "image"], partial(_check_image, cache), _service)
     return [
         Release(
@@ -156,6 +100,11 @@ def make_all(apps: Sequence[App], cache: Cache, sandbox: Sandbox | None = None) 
         )
         for item in inputs
     ]
+
+
+def check(app: App, sandbox: Sandbox) -> None:
+    """Raise `ReleaseError` if the files or the lock of an app can't be used. Builds nothing."""
+    _each([app], lambda app: read_lock(read_inputs(app, sandbox), sandbox), lambda app: app.service)
 
 
 def _check_image(cache: Cache, item: Inputs) -> None:
@@ -181,76 +130,17 @@ def _notices(item: Inputs, cache: Cache, built: bool) -> Iterator[str]:
         yield from images.notices(item.app.source, built)
         return
     if item.app.kind in ("folder", "site") and item.app.folder == Path(item.app.source):
-        for name in ignored_links(item.app.folder):
-            yield (
-                f"{item.app.folder / name} is a link out of the repository, so the release does not have it. "
-                "Next: replace it with the folder"
-            )
+        own = [(project.folder, project.files) for project in item.projects] or [
+            (item.app.folder, item.files)
+        ]
+        for link in (folder / name for folder, files in own for name in links_out(folder, files)):
+            yield (LINKED_FOLDER if link.is_dir() else LINKED_FILE).format(link=link)
         yield from not_fetched.notices(item.app.folder, item.files or item.projects[0].files)
     if item.program and (names := cache.read("not-compiled", item.program)):
         yield NOT_COMPILED.format(folder=item.app.source, names=", ".join(names))
     for project in item.projects:
         if names := cache.read("left-out", project.digest):
             yield left_out.notice(project.folder, names)
-
-
-def read_inputs(app: App) -> Inputs:
-    """Read and hash what an app's release is made from. Raises `SourceError`."""
-    path = Path(app.source)
-    if app.kind == "image":
-        return Inputs(app, program=images.digest(app.source))
-    if app.kind == "requirement":
-        return Inputs(app, lock=_read_lock(path.with_name(f"{path.name}.lock"), app))
-    if app.kind == "wheel":
-        if not path.is_file():
-            raise SourceError(f"wheel {path} does not exist")
-        return Inputs(app, lock=_read_lock(path.with_name(f"{path.name}.lock"), app), wheel=identify(path))
-    if path.is_file():
-        return Inputs(app, program=hashlib.sha256(path.read_bytes()).hexdigest())
-    if not path.is_dir():
-        raise SourceError(f"folder {path} does not exist")
-    if app.kind == "site" or is_node_project(_names(path)):
-        files = read_site(path) if app.kind == "site" else read_node(path)
-        return Inputs(app, program=hashed(path, files), files=tuple(files))
-    lock = _read_lock(path / lock_file(_names(path), _reader(path)), app)
-    return Inputs(app, lock=lock, projects=tuple(with_local(path, local_folders(lock, path))))
-
-
-def make_lock(app: App) -> str:
-    """Return the command that makes an app's lock."""
-    if app.kind == "requirement":
-        return f"echo '{app.requirement}' | " + MAKE_LOCK.format(
-            python=app.target.python, source="-", lock=f"'{app.source}.lock'"
-        )
-    if app.kind == "wheel":
-        return f"echo {app.source} | " + MAKE_LOCK.format(
-            python=app.target.python, source="-", lock=f"{app.source}.lock"
-        )
-    return lock_command(app.source, _names(app.folder), _reader(app.folder), app.target.python)
-
-
-def _names(folder: Path) -> set[str]:
-    return {path.name for path in folder.iterdir()} if folder.is_dir() else set()
-
-
-def _reader(folder: Path) -> Callable[[str], str | None]:
-    """Return the function that reads a file in a folder."""
-
-    def read(name: str) -> str | None:
-        path = folder / name
-        return decoded(path.read_bytes()) if path.is_file() else None
-
-    return read
-
-
-def _read_lock(path: Path, app: App) -> str:
-    try:
-        return decoded(path.read_bytes())
-    except FileNotFoundError:
-        how = make_lock(app)
-        raise SourceError(
-            f"{path} does not exist. A release needs a lock file; create it with:  {how}"
-        ) from None
 
 
 def _cached(cache: Cache, inputs: Inputs) -> bool:
@@ -263,8 +153,8 @@ def _cached(cache: Cache, inputs: Inputs) -> bool:
 
 
 ERRORS = (
-    *(SourceError, LockError, WheelError, pip.PipError),
-    *(assets.AssetsError, programs.ProgramError, git.GitError, sites.SiteError),
+    *(SourceError, LockError, WheelError, pip.PipError, BoundaryError, SandboxError),
+    *(assets.AssetsError, npm.NpmError, programs.ProgramError, git.GitError, sites.SiteError),
     *(images.ImageError, dockerfiles.DockerfileError),
 )
 
@@ -297,7 +187,7 @@ class _Maker:
 
     def make(self, todo: Sequence[Inputs]) -> None:
         """Build and describe all releases. Raises `ReleaseError`."""
-        locks = _each(todo, _parse_lock, _service)
+        locks = _each(todo, partial(read_lock, sandbox=self.sandbox), _service)
         pairs = list(zip(todo, locks, strict=True))
         projects = {project.digest: project for item in todo for project in item.projects}
         # Downloads wait for the network, builds for the processor.
@@ -360,7 +250,7 @@ class _Maker:
         complete = not project.assets or self.cache.static(project.digest).exists()
         if known and complete and self.cache.wheel(Wheel(**known)).exists():
             return project.digest, Wheel(**known)
-        backends = self._backends(build_lock(project.folder)) if project.is_package else Path()
+        backends = self._backends(project) if project.is_package else Path()
         with tempfile.TemporaryDirectory(prefix="tandem-build-") as place:
             source, output = Path(place, "source"), Path(place, "output")
             source.mkdir()
@@ -381,6 +271,8 @@ class _Maker:
             else:
                 folder_wheel.pack(source, project.settings, project.name, output)
             file = next(output.glob("*.whl"))
+            if not file.resolve().is_relative_to(Path(place).resolve()):
+                raise WheelError(f"the build has left a link in the place of {file.name}")
             if not file.name.endswith("-none-any.whl"):
                 raise WheelError(
                     f"{file.name} has compiled parts, which fit this machine and not the hosts. "
@@ -396,17 +288,22 @@ class _Maker:
     def _build_commit(self, commit: Commit) -> tuple[Commit, Wheel]:
         """Build the package of a git repository, which the lock names by its commit."""
         facts = "\n".join([commit.url, commit.commit, commit.folder])
-        key = f"git-{hashlib.sha256(facts.encode()).hexdigest()}"
+        key = self.sandbox.key(f"git-{hashlib.sha256(facts.encode()).hexdigest()}")
         known = self.cache.read("built", key)
         if known and self.cache.wheel(Wheel(**known)).exists():
             return commit, Wheel(**known)
         with tempfile.TemporaryDirectory(prefix="tandem-git-") as place:
-            _, wheel = self._build(read_project(git.checkout(commit, Path(place, "repository"))))
+            folder = git.checkout(commit, Path(place, "repository"))
+            project = read_project(folder, Boundary(Path(place, "repository").resolve(), folder))
+            _, wheel = self._build(replace(project, digest=self.sandbox.key(project.digest)))
         self.cache.write("built", key, wheel.as_dict())
         return commit, wheel
 
-    def _backends(self, lock: Lock) -> Path:
-        """Return a folder with the wheels of a lock of build backends, downloaded once."""
+    def _backends(self, project: Project) -> Path:
+        """Return a folder with the wheels of a project's build backends, downloaded once."""
+        lock = build_lock(project.folder)
+        if self.sandbox.branch and project.boundary:
+            lock = project.boundary.confined(lock, self.sandbox.reads or ())
         facts = [sysconfig.get_platform(), sysconfig.get_python_version(), *(pin.line() for pin in lock.pins)]
         target = self.cache.backends(hashlib.sha256("\n".join(facts).encode()).hexdigest())
         with self._downloading:
@@ -415,7 +312,7 @@ class _Maker:
                 with tempfile.TemporaryDirectory(prefix=".new-", dir=target.parent) as place:
                     new = Path(place, "wheels")
                     new.mkdir()
-                    pip.download_backends(lock, new)
+                    pip.download_backends(lock, new, self.sandbox)
                     new.rename(target)
         return target
 
@@ -449,7 +346,7 @@ class _Maker:
 
     def _download(self, requirements: str, target: Target, options: Sequence[str]) -> list[Wheel]:
         with tempfile.TemporaryDirectory(prefix="tandem-download-") as place:
-            pip.download(requirements, Path(place), target, options)
+            pip.download(requirements, Path(place), target, options, self.sandbox)
             return [self.cache.add_wheel(path) for path in sorted(Path(place).glob("*.whl"))]
 
     def _locked(self, pin: Pin, target: Target) -> Wheel:
@@ -504,14 +401,13 @@ def _is_package(item: Inputs) -> bool:
     return not item.projects or item.projects[0].is_package
 
 
-def _parse_lock(item: Inputs) -> Lock:
-    return parse_lock(item.lock, item.app.target, item.app.folder, make_lock(item.app))
-
-
 def _remove_hidden(folder: Path, names: Iterable[str]) -> None:
     """Remove the settings of tools after a build: they can have tokens, and every user of a host can read a release."""
     for name in names:
-        if Path(name).name.startswith("."):
+        # The build can have replaced a folder by a link.
+        if Path(name).name.startswith(".") and (folder / name).parent.resolve().is_relative_to(
+            folder.resolve()
+        ):
             (folder / name).unlink(missing_ok=True)
 
 

@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""What builds see of the user's environment and home folder if the platform sets `platform_build_reads`."""
+"""What builds see of the user's environment and files: those of a branch, and all with `platform_build_reads`."""
 
 from __future__ import annotations
 
@@ -19,6 +19,26 @@ BASIC = {
     *("CC", "CXX", "CPPFLAGS", "CFLAGS", "CXXFLAGS", "LDFLAGS", "MAKEFLAGS", "PKG_CONFIG_PATH"),
     *("LD_LIBRARY_PATH", "PYTHONPATH", "NODE_PATH", "NODE_ENV", "NODE_OPTIONS", *VERSION_VARIABLES),
 }
+PROXIES = {"HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "NO_PROXY"}  # also in small letters
+AUTHORITIES = {
+    *("SSL_CERT_FILE", "SSL_CERT_DIR", "NODE_EXTRA_CA_CERTS"),
+    *("REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE", "GIT_SSL_CAINFO"),
+}
+# Where pip finds the user's settings; and those that begin with PIP_.
+PIP = {"NETRC", "XDG_CONFIG_HOME", "XDG_CONFIG_DIRS", "XDG_CACHE_HOME", "TMPDIR"}
+NPM_SETTINGS = re.compile(r"(@[\w.-]+:)?registry|(https-)?proxy|noproxy|cafile|strict-ssl")
+LOGIN = re.compile(r"//[^/]*@")
+# What programs need of the system. Other files in /etc can have keys.
+SYSTEM = (
+    *("usr", "bin", "sbin", "lib*", "nix/store"),
+    *(f"etc/{name}" for name in ("alternatives", "ld.so.*", "passwd", "group", "localtime", "os-release")),
+    *(f"etc/{name}" for name in ("hosts", "resolv.conf", "nsswitch.conf", "services", "mime.types")),
+    *(
+        f"etc/{name}"
+        for name in ("ssl/certs", "ssl/cert.pem", "ssl/openssl.cnf", "pki/ca-trust", "pki/tls/certs")
+    ),
+    *(f"etc/{name}" for name in ("ca-certificates", "python3*", "perl", "fonts")),
+)
 
 
 def variables(environment: Mapping[str, str], reads: Sequence[str]) -> dict[str, str]:
@@ -27,10 +47,49 @@ def variables(environment: Mapping[str, str], reads: Sequence[str]) -> dict[str,
     return {name: value for name, value in environment.items() if name in names or name.startswith("LC_")}
 
 
-def paths(home: Path, reads: Sequence[str]) -> list[Path]:
-    """Return what builds see of a home folder, and the paths in `reads`. `home`: without links."""
+def for_pip(environment: Mapping[str, str], reads: Sequence[str]) -> dict[str, str]:
+    """Return the variables with which pip downloads the packages of a branch. Its lock can use only `reads`."""
+    own = [name for name in environment if name.startswith("PIP_") or name.upper() in PROXIES]
+    return variables(environment, [*reads, *own, *AUTHORITIES, *PIP])
+
+
+def for_npm(environment: Mapping[str, str], reads: Sequence[str]) -> dict[str, str]:
+    """Return the variables with which npm downloads the packages of a branch, whose `.npmrc` can use them all."""
+    proxies = [name for name, value in environment.items() if name.upper() in PROXIES and "@" not in value]
+    return variables(environment, [*reads, *proxies, *AUTHORITIES])
+
+
+def npm_settings(settings: Mapping[str, object]) -> dict[str, str]:
+    """Return those of the user's settings of npm that say where packages come from, and have no password."""
+    texts = {
+        name: str(value).lower() if isinstance(value, bool) else value for name, value in settings.items()
+    }
+    return {
+        name: value
+        for name, value in texts.items()
+        if NPM_SETTINGS.fullmatch(name) and isinstance(value, str) and value and not LOGIN.search(value)
+    }
+
+
+def system() -> list[Path]:
+    """Return the files of the system that the builds of a branch see, and programs behind links such as /opt/node."""
+    found = [path for pattern in SYSTEM for path in sorted(Path("/").glob(pattern))]
+    linked = {path for path in _programs() if path.is_absolute() and _real(path) != path}
+    others = (path for path in sorted(linked) if {*found, Path.home()}.isdisjoint([path, *path.parents]))
+    return [path for path in (*found, *others) if path.exists()]
+
+
+def paths(home: Path, reads: Sequence[str], everywhere: bool = False) -> list[Path]:
+    """Return the programs that builds see, in a home folder or everywhere, and the paths in `reads`.
+
+    `home`: without links.
+    """
     programs = {_real(path) for path in _programs() if path.is_absolute()}
-    needed = {path for path in programs if home in path.parents and path != home / "lib"}
+    needed = {
+        path
+        for path in programs - {home / "lib"}
+        if home in path.parents or (everywhere and not home.is_relative_to(path))
+    }
     found = needed | {_real(Path(name).expanduser()) for name in reads if "/" in name}
     # One mount is enough for a folder and all below it.
     return sorted(path for path in found if os.access(path, os.R_OK) and found.isdisjoint(path.parents))

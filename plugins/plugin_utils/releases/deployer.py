@@ -7,9 +7,10 @@ from __future__ import annotations
 import getpass
 import os
 import socket
-import subprocess
 from collections.abc import Iterable, Mapping
 from pathlib import Path
+
+from . import children
 
 # Variables of GitHub Actions and GitLab CI with the person who started the pipeline.
 PIPELINE_USERS = ("GITHUB_ACTOR", "GITLAB_USER_LOGIN")
@@ -36,6 +37,6 @@ def _repository(folder: Path) -> Path | None:
 def _commit(repository: Path) -> str:
     command = ["git", "-C", str(repository), "describe", "--always", "--exclude=*", "--abbrev=10", "--dirty"]
     try:
-        return subprocess.run(command, capture_output=True, text=True, check=False).stdout.strip()
+        return str(children.run(command, capture_output=True, text=True).stdout).strip()
     except FileNotFoundError:
         return ""

@@ -11,13 +11,16 @@ import hashlib
 import os
 import re
 import shutil
-import subprocess
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from . import children
 from .texts import read_text
 
-FILE, IGNORED = "Dockerfile", ".dockerignore"
+FILE = "Dockerfile"
+OTHER_FILE = "Containerfile"  # which buildah would prefer
+# Of these, the first that exists excludes files. Docker does not read those of buildah.
+IGNORE_FILES = ("Dockerfile.dockerignore", "Dockerfile.containerignore", ".containerignore", ".dockerignore")
 HISTORY = ".git"  # changes without the code
 FROM = re.compile(r"(?im)^\s*from\s+(?:--\S+\s+)*(\S+)(?:\s+as\s+(\S+))?")
 BUILT = (
@@ -36,10 +39,11 @@ class DockerfileError(Exception):
 
 def digest(folder: Path) -> str:
     """Return the hash of all files that the build can read: their paths, contents, executable bits and links."""
-    total = hashlib.sha256()
+    # Not the id of an image that was built from the other file.
+    total = hashlib.sha256(FILE.encode() if (folder / OTHER_FILE).exists() else b"")
     for name in sorted(context(folder)):
         path = folder / name
-        if path.is_symlink():
+        if path.is_symlink() and not (name == FILE and path.is_file()):
             kind, content = "link", os.fsencode(path.readlink())
         else:
             kind = "program" if path.stat().st_mode & 0o100 else "file"
@@ -49,16 +53,23 @@ def digest(folder: Path) -> str:
     return total.hexdigest()
 
 
+def ignore_file(folder: Path) -> str:
+    """Return the name of the file that excludes files from the build on this machine. It need not exist."""
+    names = [name for name in IGNORE_FILES if shutil.which("buildah") or name.endswith(".dockerignore")]
+    return next((name for name in names if (folder / name).is_file()), names[-1])
+
+
 def context(folder: Path) -> Iterator[str]:
-    """Return the files and links that `.dockerignore` does not exclude."""
-    rules = list(ignore_rules(read_text(folder / IGNORED)))
+    """Return the files and links that the build can read."""
+    excluding = ignore_file(folder)
+    rules = list(ignore_rules(read_text(folder / excluding)))
     has_exceptions = any(not excluded for excluded, _ in rules)
     for place, folders, files in os.walk(folder):
         above = Path(place).relative_to(folder)
         links = [name for name in folders if (Path(place) / name).is_symlink()]
         for name in (*files, *links):
             path = (above / name).as_posix()
-            if path in (FILE, IGNORED) or not is_ignored(path, rules):
+            if path in (FILE, excluding) or not is_ignored(path, rules):
                 yield path
         folders[:] = [
             name
@@ -114,9 +125,12 @@ def not_locked(folder: Path) -> str:
 
 def build(folder: Path, architecture: str, archive: Path) -> None:
     """Build the image of a folder and write it into an archive. Raises `DockerfileError`."""
-    options = ["build", "--quiet", "--platform", f"linux/{architecture}"]
+    options = ["build", "--quiet", "--platform", f"linux/{architecture}", "--file", str(folder / FILE)]
     if shutil.which("buildah"):
-        number = _run(folder, ["buildah", *options, "--layers", str(folder)])
+        # The patterns from which the id comes, however the file is encoded.
+        patterns = archive.with_name("ignored")
+        patterns.write_text(read_text(folder / ignore_file(folder)), encoding="utf-8")
+        number = _run(folder, ["buildah", *options, "--ignorefile", str(patterns), "--layers", str(folder)])
         _run(folder, ["buildah", "push", "--quiet", number, f"oci-archive:{archive}"])
     elif shutil.which("docker"):
         number = _run(folder, ["docker", *options, str(folder)])
@@ -130,10 +144,10 @@ def build(folder: Path, architecture: str, archive: Path) -> None:
 
 def _run(folder: Path, command: Sequence[str]) -> str:
     """Run a command and return the last line of its output."""
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    done = children.run(command, capture_output=True, text=True)
     if done.returncode:
         said = "\n".join((done.stderr or done.stdout).strip().splitlines()[-15:])
         raise DockerfileError(
             f"{folder}: {command[0]} {command[1]} failed:\n{said}\nNext: correct the cause, and run again"
         )
-    return done.stdout.strip().rpartition("\n")[2]
+    return str(done.stdout).strip().rpartition("\n")[2]

@@ -8,8 +8,9 @@ What tools create does not count: packages, caches, and folders `build` and `dis
 from __future__ import annotations
 
 import json
+import os
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -93,14 +94,15 @@ def _left_out(path: Path, top: bool, rules: Rules) -> bool:
     )
 
 
-def ignored_links(folder: Path) -> list[str]:
-    """Return the links to folders at the top of a project that lead out of its repository."""
+def links_out(folder: Path, names: Iterable[str]) -> list[str]:
+    """Return the links that lead out of a project's repository: to folders, and among these files."""
     limit = repository(folder) or folder.resolve().parent
-    return sorted(
-        path.name
-        for path in folder.iterdir()
-        if path.is_symlink() and path.is_dir() and not path.resolve().is_relative_to(limit)
-    )
+    paths = [folder / name for name in names]
+    for place, folders, _ in os.walk(folder):
+        folders[:] = [name for name in folders if name not in LEFT_OUT and not name.startswith(".")]
+        paths += [Path(place, name) for name in folders]
+    links = (path for path in paths if path.is_symlink() and not path.resolve().is_relative_to(limit))
+    return sorted(str(path.relative_to(folder)) for path in links)
 
 
 def repository(folder: Path) -> Path | None:

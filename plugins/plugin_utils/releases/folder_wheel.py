@@ -15,6 +15,7 @@ from packaging.utils import canonicalize_name
 
 from .locking import LOCK_NAME
 from .texts import read_text
+from .wheel import WheelError
 
 EARLIEST = (1980, 1, 1, 0, 0, 0)  # the same files give the same wheel
 REQUIREMENTS = "requirements.txt"
@@ -23,13 +24,17 @@ REQUIREMENTS = "requirements.txt"
 def pack(folder: Path, settings: Mapping[str, Any], name: str, destination: Path) -> Path:
     """Write all files of a folder into a wheel and return its path. `settings`: its pyproject.toml, if it has one.
 
-    Modules in `src` can also be imported without this name, as after an installation.
+    Modules in `src` can also be imported without this name, as after an installation. Raises `WheelError`.
     """
     module = canonicalize_name(name).replace("-", "_")
     about = settings.get("project") or settings.get("tool", {}).get("poetry", {})
     scripts = {key: value for key, value in about.get("scripts", {}).items() if isinstance(value, str)}
     files = {path.relative_to(folder).as_posix(): path for path in folder.rglob("*") if path.is_file()}
     files.pop(LOCK_NAME, None)
+    for file, path in files.items():
+        # It could lead to the secrets, which the build itself can't read.
+        if path.is_symlink() and not path.resolve().is_relative_to(folder.resolve()):
+            raise WheelError(f"the build has left {file}, a link out of the app. Next: let it copy the file")
     if not (folder / "src" / "__init__.py").exists():
         inner = {file.removeprefix("src/"): path for file, path in files.items() if file.startswith("src/")}
         files = inner | files

@@ -8,9 +8,13 @@ import os
 import subprocess
 from pathlib import Path
 
+from . import children
+from .files import repository
 from .lock import Commit
 
 TIMEOUT_SECONDS = 600
+# Hooks of a checkout often run the scripts of the branch.
+NO_HOOKS = ("-c", f"core.hooksPath={os.devnull}")
 # A build has no repository. These variables tell build backends the version that its tags would give.
 VERSION_VARIABLES = ("SETUPTOOLS_SCM_PRETEND_VERSION", "PDM_BUILD_SCM_VERSION", "PBR_VERSION")
 BYPASSES = ("POETRY_DYNAMIC_VERSIONING_BYPASS", "UV_DYNAMIC_VERSIONING_BYPASS")
@@ -43,8 +47,10 @@ def checkout(commit: Commit, folder: Path) -> Path:
 
 def version_environment(folder: Path) -> dict[str, str]:
     """Return variables with a project's version from the last tag of its repository, or 0."""
+    top = repository(folder)
     try:
-        tag = _git("-C", str(folder), "describe", "--tags", "--abbrev=0").strip()
+        # At the top: git would take a folder with its kind of files for a repository, and obey the settings there.
+        tag = _git("-C", str(top), "describe", "--tags", "--abbrev=0").strip() if top else ""
     except GitError:
         tag = ""
     number = tag.rpartition("/")[2].lstrip("vV")
@@ -52,16 +58,21 @@ def version_environment(folder: Path) -> dict[str, str]:
     return dict.fromkeys((*VERSION_VARIABLES, *BYPASSES), version)
 
 
+def is_tracked(file: Path) -> bool:
+    """Return whether git tracks a file."""
+    top = repository(file.parent)
+    return bool(top and _git("-C", str(top), "--literal-pathspecs", "ls-files", "--", str(file)))
+
+
 def _git(*words: str) -> str:
     try:
-        done = subprocess.run(
-            ["git", *words],
+        done = children.run(
+            ["git", *NO_HOOKS, *words],
             env={**os.environ, "GIT_TERMINAL_PROMPT": "0"},
             stdin=subprocess.DEVNULL,
             capture_output=True,
             timeout=TIMEOUT_SECONDS,
             text=True,
-            check=False,
         )
     except FileNotFoundError:
         raise GitError("git is not installed on the controller. Next: apt-get install git") from None
@@ -69,4 +80,4 @@ def _git(*words: str) -> str:
         raise GitError(f"git {words[0]} did not end within {TIMEOUT_SECONDS} s") from None
     if done.returncode != 0:
         raise GitError(f"git failed: {done.stderr.strip()[-1000:]}")
-    return done.stdout
+    return str(done.stdout)

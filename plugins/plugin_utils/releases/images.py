@@ -25,7 +25,7 @@ from typing import Any
 
 from ...module_utils.services import layers
 from ...module_utils.services.releases import LAYER
-from . import dockerfiles
+from . import children, dockerfiles
 from .cache import Cache
 from .wheel import Wheel
 
@@ -88,7 +88,7 @@ def registry(name: str) -> str:
 
 def _skopeo(*arguments: str) -> subprocess.CompletedProcess[str]:
     try:
-        return subprocess.run(["skopeo", *arguments], capture_output=True, text=True, check=False)
+        return children.run(["skopeo", *arguments], capture_output=True, text=True)
     except FileNotFoundError:
         raise ImageError(SKOPEO) from None
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import unquote
@@ -102,7 +103,7 @@ def _option(line: str, folder: Path) -> str:
         raise LockError(f"'{line[:80]}' does not end with the name of the package, as in #egg=name")
     found = FIND_LINKS.fullmatch(line)
     if found and "://" not in found["place"]:
-        return f"--find-links {(folder / found['place']).resolve()}"
+        return f"--find-links {shlex.quote(str((folder / found['place']).resolve()))}"
     return line
 
 

@@ -13,6 +13,7 @@ from collections.abc import Mapping, Sequence
 from importlib.util import find_spec
 from pathlib import Path
 
+from . import build_inputs, children
 from .lock import Lock
 from .sandbox import Sandbox
 from .target import Target
@@ -33,21 +34,28 @@ class PipError(Exception):
     """pip could not do it; the message has pip's reason."""
 
 
-def download(requirements: str, destination: Path, target: Target, options: Sequence[str] = ()) -> None:
+def download(
+    requirements: str, destination: Path, target: Target, options: Sequence[str], sandbox: Sandbox
+) -> None:
     """Download the wheels of a requirements file (text) that fit the hosts. Raises `PipError`."""
+    _download(requirements, destination, [*target.pip_options(), *options], sandbox)
+
+
+def download_backends(lock: Lock, destination: Path, sandbox: Sandbox) -> None:
+    """Download the locked build backends, which the controller runs. Raises `PipError`."""
+    requirements = "\n".join([*lock.options, *(pin.line() for pin in lock.pins)])
+    _download(requirements, destination, ["--no-deps", "--require-hashes", "--only-binary=:all:"], sandbox)
+
+
+def _download(requirements: str, destination: Path, options: Sequence[str], sandbox: Sandbox) -> None:
     file = destination / "requirements.txt"
     file.write_text(requirements, encoding="utf-8")
-    options = ["--dest", str(destination), *target.pip_options(), *options]
-    _run([*_command(), "download", *options, "--requirement", str(file)], destination, os.environ)
-    file.unlink()
-
-
-def download_backends(lock: Lock, destination: Path) -> None:
-    """Download the locked build backends, which the controller runs. Raises `PipError`."""
-    file = destination / "requirements.txt"
-    file.write_text("\n".join([*lock.options, *(pin.line() for pin in lock.pins)]), encoding="utf-8")
-    options = ["--no-deps", "--require-hashes", "--only-binary=:all:", "--dest", str(destination)]
-    _run([*_command(), "download", *options, "--requirement", str(file)], destination, os.environ)
+    environment = build_inputs.for_pip(os.environ, sandbox.reads or ()) if sandbox.branch else os.environ
+    _run(
+        [*_command(), "download", "--dest", str(destination), *options, "-r", str(file)],
+        destination,
+        environment,
+    )
     file.unlink()
 
 
@@ -105,7 +113,7 @@ def _command() -> list[str]:
 
 
 def _run(command: Sequence[str], folder: Path, environment: Mapping[str, str]) -> None:
-    done = subprocess.run(
+    done = children.run(
         command,
         cwd=folder,
         env={**environment, "SOURCE_DATE_EPOCH": SOURCE_DATE_EPOCH, "PYTHONDONTWRITEBYTECODE": "1"},
@@ -114,7 +122,6 @@ def _run(command: Sequence[str], folder: Path, environment: Mapping[str, str]) -
         stderr=subprocess.STDOUT,
         timeout=TIMEOUT_SECONDS,
         text=True,
-        check=False,
     )
     if done.returncode != 0:
         raise PipError(f"pip failed:\n{cause(done.stdout)}")

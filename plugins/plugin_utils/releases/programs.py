@@ -14,19 +14,20 @@ import platform
 import re
 import shutil
 import stat
-import subprocess
+import tempfile
 import zipfile
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from . import assets
+from . import children, npm
 from .sandbox import Sandbox
 from .texts import read_text
 from .wheel import SCRIPT_NAME
 
 LIBRARY = re.compile(r".*\.so(\.[0-9.]+)?")
 NODE_MACHINES = {"x86_64": "x64", "aarch64": "arm64"}
-NODE_PROGRAMS = Path("node_modules/.bin")
+PACKAGES = "node_modules"
+NODE_PROGRAMS = Path(PACKAGES, ".bin")
 EARLIEST = (1980, 1, 1, 0, 0, 0)  # the same files give the same wheel
 METADATA = "Metadata-Version: 2.1\nName: {name}\nVersion: 0\n"
 
@@ -44,7 +45,7 @@ def unpack(source: Path, folder: Path) -> Path:
         _unzip(source, folder)
     elif ".tar" in source.name or source.suffix in (".tgz", ".txz"):
         command = ["tar", "--extract", "--no-same-owner", "--file", str(source), "--directory", str(folder)]
-        done = subprocess.run(command, capture_output=True, text=True, check=False)
+        done = children.run(command, capture_output=True, text=True)
         if done.returncode != 0:
             raise ProgramError(f"{source} can't be unpacked: {done.stderr.strip()[-300:]}")
     else:
@@ -76,19 +77,25 @@ def build_node(folder: Path, sandbox: Sandbox, machine: str) -> dict[str, str]:
     """Install a project's packages, run its build script, remove packages for development; return its programs.
 
     `machine`: that of the hosts, as `uname -m` prints it. Packages with compiled parts are installed for it.
-    Raises `AssetsError` and `ProgramError`. Only the build script runs code, in the sandbox.
+    Raises `NpmError`, `SandboxError` and `ProgramError`. Only the build script runs code, in the sandbox. It can change
+    all settings of npm, so nothing is downloaded in its folder afterwards.
     """
-    quiet = ("--ignore-scripts", "--no-audit", "--no-fund")
-    assets.npm(folder, Sandbox(), "ci", "--include=dev", *quiet)
     own = json.loads(read_text(folder / "package.json"))
-    # In a workspace, the projects have scripts of their own, and the root may have none.
-    members = ("--workspaces",) if own.get("workspaces") and "build" not in own.get("scripts", {}) else ()
-    assets.npm(folder, sandbox, "run", "build", "--if-present", *members)
-    if (platform.system(), platform.machine()) == ("Linux", machine):
-        assets.npm(folder, Sandbox(), "prune", "--omit=dev", *quiet)
-    else:
-        hosts = ("--os=linux", f"--cpu={NODE_MACHINES.get(machine, machine)}", "--libc=glibc")
-        assets.npm(folder, Sandbox(), "ci", "--omit=dev", *hosts, *quiet)
+    is_same = (platform.system(), platform.machine()) == ("Linux", machine)
+    with tempfile.TemporaryDirectory(prefix="tandem-packages-") as place:
+        if not is_same:
+            shutil.copytree(folder, place, dirs_exist_ok=True)
+            hosts = ("--os=linux", f"--cpu={NODE_MACHINES.get(machine, machine)}", "--libc=glibc")
+            npm.install(Path(place), sandbox, "--omit=dev", *hosts)
+        npm.install(folder, sandbox, "--include=dev")
+        installed = _package_folders(folder)
+        # In a workspace, the projects have scripts of their own, and the root may have none.
+        members = ("--workspaces",) if own.get("workspaces") and "build" not in own.get("scripts", {}) else ()
+        npm.run(folder, sandbox, "run", "build", "--if-present", *members)
+        if is_same:
+            npm.run(folder, sandbox, "prune", "--omit=dev", "--offline", *npm.QUIET)
+        else:
+            _replace_packages(folder, installed, Path(place))
     programs = own.get("bin", {})
     if isinstance(programs, str):
         programs = {str(own.get("name", "")).rpartition("/")[2]: programs}
@@ -97,9 +104,29 @@ def build_node(folder: Path, sandbox: Sandbox, machine: str) -> dict[str, str]:
     return {name: str(Path(path)) for name, path in found.items() if SCRIPT_NAME.fullmatch(name)}
 
 
+def _package_folders(folder: Path) -> list[Path]:
+    """Return the folders `node_modules` of a project and of its workspaces, relative to it."""
+    found = []
+    for place, folders, _ in os.walk(folder):
+        if PACKAGES in folders:
+            folders.remove(PACKAGES)
+            found.append(Path(place, PACKAGES).relative_to(folder))
+    return found
+
+
+def _replace_packages(folder: Path, installed: Iterable[Path], other: Path) -> None:
+    """Give a project the packages of another copy of it. Raises `ProgramError`."""
+    for name in {*installed, *_package_folders(other)}:
+        if (folder / name).resolve() != folder.resolve() / name:
+            raise ProgramError(f"the build has made a link of {name}. Next: leave that folder in its place")
+        shutil.rmtree(folder / name, ignore_errors=True)
+        if (other / name).exists():
+            shutil.move(other / name, folder / name)
+
+
 def not_compiled(folder: Path) -> list[str]:
     """Return the packages of a project that lack their compiled part, which their installation scripts make."""
-    packages = folder / "node_modules"
+    packages = folder / PACKAGES
     found = (path.parent for path in packages.rglob("binding.gyp"))
     return sorted(
         package.relative_to(packages).as_posix()

@@ -23,7 +23,7 @@ class SiteError(Exception):
 
 
 def build(folder: Path, sandbox: Sandbox) -> Path:
-    """Build a site in a copy of its folder, and return the folder with its pages. Raises `AssetsError`, `SiteError`."""
+    """Build a site in a copy of its folder, and return the folder with its pages. Raises `NpmError`, `SiteError`."""
     package = folder / "package.json"
     is_built = bool(build_script(read_text(package)))
     if is_built:
@@ -41,6 +41,10 @@ def build(folder: Path, sandbox: Sandbox) -> Path:
             else f"there is no {START}"
         )
         raise SiteError(f"{where}. Next: name the folder of the site, or let the build write it there")
+    if not found.resolve().is_relative_to(folder.resolve()):
+        raise SiteError(
+            f"{found.relative_to(folder)} is a link out of the site. Next: replace it with the folder"
+        )
     return found
 
 

@@ -16,6 +16,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from .boundary import Boundary
 from .files import (
     LEFT_OUT,
     LEFT_OUT_AT_TOP,
@@ -42,7 +43,7 @@ class Project:
     """A folder with a Python project: its name, its hash, its local packages' folders, the files that count.
 
     `assets` is the folder, relative to it, whose files a bundler makes; empty where there is none. `settings` is its
-    pyproject.toml. If `is_package` is false, the folder is packed as it is.
+    pyproject.toml. If `is_package` is false, the folder is packed as it is. `boundary`: if it is the code of others.
     """
 
     folder: Path
@@ -53,6 +54,7 @@ class Project:
     files: tuple[str, ...] = ()
     settings: dict[str, Any] = field(default_factory=dict)
     is_package: bool = True
+    boundary: Boundary | None = None
 
     @property
     def is_confirmed(self) -> bool:
@@ -60,9 +62,12 @@ class Project:
         return self.settings.get("tool", {}).get("tandem", {}).get("package") is True
 
 
-def read_project(folder: Path) -> Project:
-    """Read a project folder. Raises `SourceError` for an unusable pyproject.toml."""
+def read_project(folder: Path, boundary: Boundary | None = None) -> Project:
+    """Read a project folder. Raises `SourceError` for an unusable pyproject.toml, and `BoundaryError`."""
     file = folder / "pyproject.toml"
+    if boundary:
+        boundary.check(folder)
+        boundary.check(file)
     try:
         text = read_text(file)
         settings = tomllib.loads(text)
@@ -77,6 +82,8 @@ def read_project(folder: Path) -> Project:
         files = selected(
             folder, Rules(lambda path: _is_made(path, folder, bundler), bundler, development=False)
         )
+    if boundary:
+        boundary.check_links(folder, files)
     total = hashed(folder, files)
     about = settings.get("project") or settings.get("tool", {}).get("poetry", {})
     name = about.get("name")
@@ -91,6 +98,7 @@ def read_project(folder: Path) -> Project:
         tuple(files),
         settings,
         complete,
+        boundary,
     )
 
 
@@ -122,7 +130,7 @@ def read_site(folder: Path) -> list[str]:
     return selected(folder, Rules(made_by_npm, folder, left_out_at_top=()))
 
 
-def with_local(folder: Path, locked: Iterable[Path] = ()) -> list[Project]:
+def with_local(folder: Path, locked: Iterable[Path] = (), boundary: Boundary | None = None) -> list[Project]:
     """Return a project, the projects that it names as local, and theirs, each once; itself first.
 
     `locked`: further local projects, which its lock names.
@@ -132,7 +140,7 @@ def with_local(folder: Path, locked: Iterable[Path] = ()) -> list[Project]:
     while todo:
         current = todo.pop(0)
         if current not in found:
-            found[current] = read_project(current)
+            found[current] = read_project(current, boundary)
             todo += [path.resolve() for path in found[current].local]
     return list(found.values())
 

@@ -109,6 +109,47 @@ def test_a_folder_is_built_once(folder, tmp_path, storage):
         make_all([app], cache)
 
 
+def layer(folder, cache):
+    """Build a folder; return the id of its release, and the files of the image."""
+    (release,) = make_all([App("shop", "image", str(folder))], cache)
+    (found,) = json.loads(Path(release.archive).read_text())["wheels"]
+    with tarfile.open(cache.folder / "wheels" / found["sha256"] / "layer") as archive:
+        files = {entry.name: archive.extractfile(entry).read() for entry in archive if entry.isfile()}
+    return release.id, files
+
+
+@pytest.mark.parametrize("name", ["Dockerfile.dockerignore", ".containerignore"])
+def test_changed_code_is_built_whichever_file_excludes_others(folder, tmp_path, storage, name):
+    cache = Cache(tmp_path / "cache")
+    (folder / ".dockerignore").write_text("app.rb\n")
+    (folder / name).write_text("log\r\n", encoding="utf-8-sig")
+    first, _ = layer(folder, cache)
+    (folder / "app.rb").write_text("changed")
+    second, files = layer(folder, cache)
+    assert first != second
+    assert files["app/app.rb"] == b"changed"
+    assert "app/log/development.log" not in files
+
+
+def test_the_dockerfile_is_built_also_beside_a_containerfile(folder, tmp_path, storage):
+    (folder / "Containerfile").write_text('FROM scratch\nCOPY x1 /other\nCMD ["/other"]\n')
+    assert "app/app.rb" in layer(folder, Cache(tmp_path / "cache"))[1]
+
+
+def test_the_id_follows_a_dockerfile_behind_a_link(folder):
+    real = (folder / "Dockerfile").rename(folder.parent / "Dockerfile")
+    (folder / "Dockerfile").symlink_to(real)
+    before = dockerfiles.digest(folder)
+    real.write_text("FROM scratch\n")
+    assert dockerfiles.digest(folder) != before
+
+
+def test_docker_does_not_read_the_files_of_buildah(folder, monkeypatch):
+    monkeypatch.setattr(shutil, "which", lambda name: None)
+    (folder / ".containerignore").write_text("app.rb\n")
+    assert "app.rb" in dockerfiles.context(folder)
+
+
 def test_without_a_builder(folder, tmp_path, monkeypatch):
     monkeypatch.setattr(shutil, "which", lambda name: None)
     with pytest.raises(ReleaseError, match="apt-get install buildah"):

@@ -61,7 +61,7 @@ def app(tmp_path, monkeypatch, write_wheel, seen):
         seen.append(sorted(str(path.relative_to(source)) for path in (source / "assets").rglob("*")))
         write_wheel(destination, "shop")
 
-    monkeypatch.setattr(releases.pip, "download_backends", lambda lock, destination: None)
+    monkeypatch.setattr(releases.pip, "download_backends", lambda *_: None)
     monkeypatch.setattr(releases.pip, "build", build)
     return App("shop", "folder", str(place))
 

@@ -6,7 +6,7 @@ import zipfile
 from pathlib import Path
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.assets import npm
+from ansible_collections.tandem.platform.plugins.plugin_utils.releases import npm
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build import (
     App,
     ReleaseError,
@@ -149,7 +149,7 @@ def test_node_js_of_a_version_manager(tmp_path, monkeypatch):
             file.chmod(0o755)
         monkeypatch.setenv("HOME", home)
         monkeypatch.setenv("PATH", f"{shims}:/usr/bin:/bin")
-        npm(tmp_path, Sandbox.find(reads=[]), "run", "build")
+        npm.run(tmp_path, Sandbox.find(reads=[]), "run", "build")
     assert (tmp_path / "seen").read_text() == "20\nshims\n"
 
 

@@ -105,7 +105,7 @@ def test_a_node_project_is_built_and_keeps_the_programs_of_its_packages(cache, t
     assert (tmp_path / "npm.log").read_text().splitlines() == [
         f"ci --include=dev {quiet}",
         "run build --if-present",
-        f"prune --omit=dev {quiet}",
+        f"prune --omit=dev --offline {quiet}",
     ]
     place = install(release, cache, tmp_path)
     assert said(str(place / "bin/wiki")) == "serves"

@@ -24,14 +24,14 @@ class Pip:
         self.calls = []
         self.built = {}
 
-    def download(self, requirements, destination, target, options=()):
+    def download(self, requirements, destination, target, options, sandbox):
         self.calls.append(("download", requirements, tuple(options)))
         for line in requirements.splitlines():
             name, _, version = line.split(" ")[0].partition("==")
             for path in self.index.glob(f"{name.split('[')[0].replace('-', '_')}-{version or '*'}-*.whl"):
                 shutil.copy(path, destination)
 
-    def download_backends(self, lock, destination):
+    def download_backends(self, lock, destination, sandbox):
         self.calls.append(("backends", [pin.name for pin in lock.pins]))
 
     def build(self, source, destination, backends, sandbox, variables):

@@ -1,0 +1,22 @@
+# Copyright The Tandem authors
+# SPDX-License-Identifier: Apache-2.0
+"""Start the programs that make releases. None of them gets the recovery key."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+from ..secrets import recovery_keys
+
+
+def run(
+    command: Sequence[str | Path], env: Mapping[str, str] | None = None, **options: Any
+) -> subprocess.CompletedProcess[Any]:
+    """Run a program as `subprocess.run` does, and return its result for any exit code."""
+    given = dict(os.environ if env is None else env)
+    given.pop(recovery_keys.VARIABLE, None)
+    return subprocess.run(command, env=given, check=False, **options)
