@@ -19,7 +19,7 @@ fi
 
 def file_name(recipe: Recipe, architecture: str) -> str:
     """Return the package's file name."""
-    return f"{recipe.name}_{recipe.version}_{architecture}.deb"
+    return f"{recipe.name}_{recipe.package_version}_{architecture}.deb"
 
 
 def make(recipe: Recipe, program: Path, architecture: str, folder: Path) -> Path:
@@ -66,7 +66,7 @@ def _control(recipe: Recipe, architecture: str, size: int) -> str:
     depends = [*recipe.depends, *(["systemd"] if recipe.user else [])]
     fields = {
         "Package": recipe.name,
-        "Version": recipe.version,
+        "Version": recipe.package_version,
         "Architecture": architecture,
         "Maintainer": MAINTAINER,
         "Installed-Size": str(size // 1024 + 1),

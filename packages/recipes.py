@@ -16,12 +16,21 @@ _SOURCES = {".mod", ".sum", ".go"}
 
 
 @dataclass(frozen=True)
+class Patch:
+    """A correction that the pinned source lacks: the path of a module's file, a text in it, and its replacement."""
+
+    file: str
+    old: str
+    new: str
+
+
+@dataclass(frozen=True)
 class Recipe:
     """One Go program and its package.
 
     `source` is the folder of a Go module beside this file; its `go.sum` pins all modules. `version_variable` is the
     Go variable that holds the version that the program prints. `seconds` (on two cores, nothing cached) and
-    `gigabytes` are estimates for messages and for the check of the disk.
+    `gigabytes` are estimates for messages and for the check of the disk. Increase `revision` when `patches` change.
     """
 
     name: str
@@ -36,6 +45,13 @@ class Recipe:
     gigabytes: int
     depends: tuple[str, ...] = ()
     user: str | None = None
+    patches: tuple[Patch, ...] = ()
+    revision: int = 0
+
+    @property
+    def package_version(self) -> str:
+        """The version of the package: upstream's, and Debian's revision if there is one."""
+        return f"{self.version}-{self.revision}" if self.revision else self.version
 
 
 RECIPES_BY_NAME = {
@@ -53,6 +69,16 @@ RECIPES_BY_NAME = {
             seconds=40,
             gigabytes=1,
             user="victoria-logs",
+            # It crashes on an entry that has a stream field twice, such as SYSLOG_IDENTIFIER:
+            # https://github.com/VictoriaMetrics/VictoriaLogs/issues/1603
+            patches=(
+                Patch(
+                    "github.com/VictoriaMetrics/VictoriaLogs/lib/logstorage/stream_tags.go",
+                    "tagName <= prevTagName",
+                    "tagName < prevTagName",
+                ),
+            ),
+            revision=1,
         ),
     )
 }

@@ -38,22 +38,26 @@ class ActionModule(ActionBase):
         _, wanted = self.validate_argument_spec(
             argument_spec={
                 **{name: {"type": "str", "required": True} for name in STRINGS},
+                "corrected": {"type": "str", "default": ""},
                 "configured": {"type": "bool", "default": False},
                 "archives": {"type": "dict", "required": True},
             }
         )
-        result.update(changed=False, source="package", reason="", recorded=False)
+        best = wanted["corrected"] or wanted["package"]
+        result.update(changed=False, source="package", package=best, reason="", recorded=False)
         known = known_state(self._task, variables)
-        if wanted["configured"] or known.has_packages([wanted["package"]]):
+        if (wanted["configured"] and not wanted["corrected"]) or known.has_packages([best]):
             return result
         checksums = Checksums(Path(wanted["checksums"]))
         archives = {
             architecture: ProgramArchive(url, wanted["member"], checksums, user_cache() / "archives")
             for architecture, url in wanted["archives"].items()
+            if not wanted["configured"]
         }
         host = self._execute_module(
             module_args={
                 "package": wanted["package"],
+                "corrected": wanted["corrected"],
                 "path": wanted["path"],
                 "sums": [archive.program_sum for archive in archives.values() if archive.program_sum],
             },
@@ -61,8 +65,8 @@ class ActionModule(ActionBase):
         )
         if host.get("failed") or host.get("unreachable"):
             return {**result, **host}
-        if host["available"]:
-            return result
+        if host["available"] or wanted["configured"]:
+            return {**result, "package": host["available"] or best}
         result["source"] = "archive"
         archive = archives.get(host["architecture"])
         if archive and host["program"] and host["program"] == archive.program_sum:

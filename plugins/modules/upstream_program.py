@@ -31,6 +31,12 @@ options:
     description: The package as C(name=version). This module does not install it.
     type: str
     required: true
+  corrected:
+    description:
+      - A later revision of the package, as C(name=version), which is preferred where a repository has it. To find out,
+        a host that has only I(package) refreshes its package lists, also in check mode.
+    type: str
+    default: ""
   configured:
     description: Whether the inventory configures a repository with the package. Then no archive is used.
     type: bool
@@ -71,6 +77,10 @@ source:
   description: Where the host's program comes from, C(package) or C(archive); empty if it has none and can't get one.
   type: str
   returned: always
+package:
+  description: Which of I(corrected) and I(package) to install, if C(source) is C(package).
+  type: str
+  returned: always
 reason:
   description: Why neither the package nor the archive is available; else empty. An installed program stays as it is.
   type: str
@@ -94,19 +104,31 @@ def main() -> None:
     """Return what the host has and what its package sources offer; changes nothing."""
     arguments = {name: {"type": "str", "required": True} for name in ("package", "path")}
     module = AnsibleModule(
-        argument_spec={**arguments, "sums": {"type": "list", "elements": "str", "default": []}},
+        argument_spec={
+            **arguments,
+            "corrected": {"type": "str", "default": ""},
+            "sums": {"type": "list", "elements": "str", "default": []},
+        },
         supports_check_mode=True,
     )
-    wanted = module.params["package"]
+    wanted, corrected = module.params["package"], module.params["corrected"]
     name = wanted.partition("=")[0]
     digest = program_sum(Path(module.params["path"]))
     versions = dpkg.installed([name])
     # apt takes almost a second to open its lists, so it is not asked while the program is the right one.
-    ask_apt = dpkg.absent([wanted], versions) and digest not in module.params["sums"]
+    ask_apt = digest not in module.params["sums"]
+
+    def has(package: str) -> bool:
+        return not dpkg.absent([package], versions) or (ask_apt and dpkg.is_offered(package))
+
+    available = next((package for package in (corrected, wanted) if package and has(package)), "")
+    if corrected and available == wanted:
+        dpkg.refresh_lists()
+        available = corrected if dpkg.is_offered(corrected) else wanted
     module.exit_json(
         changed=False,
         architecture=dpkg.architecture(),
-        available=not dpkg.absent([wanted], versions) or bool(ask_apt and dpkg.is_offered(wanted)),
+        available=available,
         package=versions.get(name, ""),
         program=digest,
     )

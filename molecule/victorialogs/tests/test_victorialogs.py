@@ -140,9 +140,20 @@ def test_accepted_entries_survive_a_crash(host: Any) -> None:
     assert found(host, message)["host"] == "app1"
 
 
+def test_an_entry_with_two_identifiers_is_stored(host: Any) -> None:
+    """Every user of a host can write one."""
+    started = f"systemctl show -P InvocationID {UNIT}"
+    before, message, later = said(host, started), mark(), mark()
+    assert upload(host, message, SYSLOG_IDENTIFIER="a\\nSYSLOG_IDENTIFIER=b") == 200
+    assert upload(host, later, SYSLOG_IDENTIFIER="c") == 200
+    assert found(host, message)["SYSLOG_IDENTIFIER"] in ("a", "b")
+    assert [found(host, later)] == search(host, '{SYSLOG_IDENTIFIER="c"}')
+    assert said(host, started) == before
+
+
 def test_a_removed_package_source_is_deleted_and_its_packages_stay(host: Any) -> None:
     find = "find /etc/apt -name 'tandem-*' -printf '%f\\n' | sort"
     assert said(host, find).splitlines() == ["tandem-lab.asc", "tandem-lab.pref", "tandem-lab.sources"]
     play("--limit=m-vlogs", molecule_repository=False)
     assert said(host, find) == ""
-    assert host.package("victoria-logs").version == "1.52.2"
+    assert host.package("victoria-logs").version == "1.52.2-1"

@@ -61,6 +61,11 @@ def is_offered(wanted: str) -> bool:
     return any(row[1].strip() == version for row in rows if len(row) > 1)
 
 
+def refresh_lists() -> None:
+    """Let apt fetch its lists of packages. Those of a repository that does not respond stay as they are."""
+    _output("apt-get", "update", "--quiet")
+
+
 def _output(*command: str) -> str:
     environment = os.environ | {"LC_ALL": "C"}
     return subprocess.run(command, check=False, capture_output=True, text=True, env=environment).stdout

@@ -37,8 +37,8 @@ EXCLUDED = (
 HEADS = ("pgbackrest/backup/*/backup.info", "restic/*/index/*", "restic/*/snapshots/*")
 FETCHING = "fetching.json"
 BACKUPS, RESTORED = "backups", "restored"
-# Exit codes of restic: some files could not be read; there is no repository.
-INCOMPLETE, MISSING = 3, 10
+# Exit codes of restic: some files could not be read; there is no repository; it is locked.
+INCOMPLETE, MISSING, LOCKED = 3, 10, 11
 NO_FOLDER = 3  # of rclone
 ATTEMPTS = 3
 # Deployments wait this long for the store.
@@ -95,13 +95,20 @@ class Store:
     ) -> subprocess.CompletedProcess[str]:
         """Run restic on the repository of a host, by default of this one; its messages go to the journal."""
         repository = f"s3:{self.settings['endpoint']}/{self.place}/{host or self.host}/{folder}"
-        return subprocess.run(
-            ["restic", "--quiet", *arguments],
-            env=self.environment() | {"RESTIC_REPOSITORY": repository},
-            check=check,
-            stdout=subprocess.PIPE,
-            text=True,
-        )
+        environment = self.environment() | {"RESTIC_REPOSITORY": repository}
+
+        def run(*words: str) -> subprocess.CompletedProcess[str]:
+            command = ["restic", "--quiet", *words]
+            return subprocess.run(command, env=environment, check=False, stdout=subprocess.PIPE, text=True)
+
+        done = run(*arguments)
+        if done.returncode == LOCKED:
+            # A crash leaves its lock for ever. This removes only those of processes that have ended.
+            run("unlock")
+            done = run(*arguments)
+        if check:
+            done.check_returncode()
+        return done
 
     def rclone(self, *arguments: str, at: str = "", seconds: float | None = None) -> str:
         """Run rclone, for at most some seconds, and return its output."""
@@ -194,7 +201,6 @@ def verify(store: Store, before: Mapping[str, Any]) -> dict[str, Any]:
     started, problem = time.time(), ""
     part = int(started / DAY) % PARTS + 1
     try:
-        store.restic("unlock")
         if before and not before["ok"]:
             # The newest state is complete again. Earlier ones lose the files that are nowhere else.
             store.restic("repair", "snapshots", "--forget")

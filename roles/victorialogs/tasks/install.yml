@@ -7,7 +7,7 @@
 
 - name: Install the package of VictoriaLogs
   tandem.platform.packages:
-    names: ["victoria-logs={{ victorialogs_version }}"]
+    names: ["{{ victorialogs_program.package }}"]
   when: victorialogs_program.source == 'package' and victorialogs_program.reason == ''
   notify: Restart VictoriaLogs
 

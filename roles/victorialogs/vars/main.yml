@@ -11,6 +11,12 @@ __victorialogs_tls:
 __victorialogs_programs:
   package: /usr/bin/victoria-logs
   archive: /usr/local/bin/victoria-logs
+# By version, the revision of `make packages` that has a patch.
+__victorialogs_corrected:
+  1.52.2: victoria-logs=1.52.2-1
+__victorialogs_uncorrected: >-
+  {{ victorialogs_program.package }} crashes again and again after a log entry with two SYSLOG_IDENTIFIER. Next: run `make packages`, serve its
+  repository again, and deploy (docs/packages.md).
 __victorialogs_release: "{{ victorialogs_releases_url }}/v{{ victorialogs_archive_version }}/victoria-logs-linux"
 __victorialogs_archives:
   amd64: "{{ __victorialogs_release }}-amd64-v{{ victorialogs_archive_version }}.tar.gz"

@@ -220,6 +220,34 @@ def test_what_the_bucket_has_lost_is_copied_again(make_host, store, cached):
     assert host.state()["verified"]["ok"]
 
 
+def test_the_copy_continues_after_a_crash_during_its_check(make_host, store, monkeypatch):
+    host = make_host("wit1", FILES)
+    host.run("copy")
+    host.check_is_due()
+    put, locks = store.put, []
+    command = ["--unshare-pid", "/usr/bin/python3", "-I", "/run/backup_copy.py", "copy"]
+
+    def crash_at_second_lock(name, *more):
+        """The first one is that of the backup; the second one, of the check, is exclusive."""
+        made = put(name, *more)
+        if "/locks/" in name and name not in locks:
+            locks.append(name)
+            if len(locks) == 2:
+                process.kill()
+                process.wait()
+                time.sleep(0.5)
+        return made
+
+    monkeypatch.setattr(store, "put", crash_at_second_lock)
+    process = subprocess.Popen([*host.sandbox, *command])
+    assert process.wait() == -9
+    assert [name for name in store.names() if "/locks/" in name] == locks[1:]
+    before = host.state()
+    host.execute(*command)
+    after = host.state()
+    assert after["copied"] > before["copied"] and after["verified"]["at"] and after["verified"]["ok"]
+
+
 def test_a_bucket_without_versions_is_reported(make_host, store):
     host = make_host("wit1", FILES)
     assert host.run("versions") == ""

@@ -11,10 +11,10 @@ def dpkg(*words):
 
 def test_the_package(recipe, program, cache):
     made = deb.make(recipe, program, "amd64", cache / "made")
-    assert made.name == "small_1.52.2_amd64.deb"
+    assert made.name == "small_1.52.2-1_amd64.deb"
     assert dpkg("--field", made, "Package", "Version", "Architecture", "Depends").splitlines() == [
         "Package: small",
-        "Version: 1.52.2",
+        "Version: 1.52.2-1",
         "Architecture: amd64",
         "Depends: libc6 (>= 2.34), systemd",
     ]
@@ -38,5 +38,5 @@ def test_the_user_is_made_when_it_is_configured(recipe, program, cache):
 
 def test_nothing_is_left_beside_it(recipe, program, cache):
     deb.make(recipe, program, "amd64", cache / "made")
-    assert [path.name for path in (cache / "made").iterdir()] == ["small_1.52.2_amd64.deb"]
+    assert [path.name for path in (cache / "made").iterdir()] == ["small_1.52.2-1_amd64.deb"]
     assert [path.name for path in program.parent.iterdir()] == ["small"]

@@ -35,7 +35,7 @@ def test_a_package_is_built_once(builds):
     link = making.make(["victoria-logs"])
     making.make(["victoria-logs"])
     assert builds == ["victoria-logs"]
-    assert packages(link) == ["victoria-logs_1.52.2_amd64.deb"]
+    assert packages(link) == ["victoria-logs_1.52.2-1_amd64.deb"]
     assert not list(places.work().iterdir())
 
 
@@ -59,7 +59,7 @@ def test_a_finished_package_is_there_when_the_next_one_fails(builds, monkeypatch
     monkeypatch.setitem(RECIPES_BY_NAME, "small", recipe)
     with pytest.raises(PackagesError):
         making.make(["victoria-logs", "small"])
-    assert packages(places.repository()) == ["victoria-logs_1.52.2_amd64.deb"]
+    assert packages(places.repository()) == ["victoria-logs_1.52.2-1_amd64.deb"]
 
 
 # --- checks

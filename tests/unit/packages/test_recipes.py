@@ -6,7 +6,9 @@ import re
 import pytest
 
 from packages import recipes
-from packages.recipes import RECIPES_BY_NAME, key, sources
+from packages.building import apply
+from packages.errors import PackagesError
+from packages.recipes import RECIPES_BY_NAME, Patch, key, sources
 
 
 def test_a_changed_recipe_has_another_key(recipe):
@@ -56,3 +58,14 @@ def test_only_permissive_licences():
 def test_the_role_installs_the_version_that_is_built(root):
     text = (root / "roles" / "victorialogs" / "defaults" / "main.yml").read_text()
     assert f"victorialogs_version: {RECIPES_BY_NAME['victoria-logs'].version}\n" in text
+    text = (root / "roles" / "victorialogs" / "vars" / "main.yml").read_text()
+    assert f"victoria-logs={RECIPES_BY_NAME['victoria-logs'].package_version}" in text
+
+
+def test_a_patch_that_does_not_fit_stops_the_build(tmp_path):
+    (tmp_path / "a.go").write_text("a <= b")
+    patch = Patch("a.go", "<=", "<")
+    apply(patch, tmp_path)
+    assert (tmp_path / "a.go").read_text() == "a < b"
+    with pytest.raises(PackagesError, match="does not fit"):
+        apply(patch, tmp_path)

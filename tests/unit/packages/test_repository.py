@@ -43,7 +43,7 @@ def test_apt_takes_it_by_its_own_key(built, cache):
     link = repository.publish([built])
     code, output = apt(cache, link, link / repository.KEY)
     assert code == 0, output
-    assert "Candidate: 1.52.2" in output
+    assert "Candidate: 1.52.2-1" in output
 
 
 def test_apt_refuses_a_changed_one(built, cache):

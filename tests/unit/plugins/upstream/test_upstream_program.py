@@ -110,6 +110,27 @@ def test_what_comes_first_and_what_is_left(play, task):
     }
 
 
+@pytest.mark.parametrize(
+    ("published", "expected"), [("1.0.0", "current=1.0.0"), ("1.0.0-1", "current=1.0.0-1")]
+)
+def test_a_corrected_package_is_taken_where_the_repository_has_it(
+    play, task, program, tmp_path, published, expected
+):
+    """The lists of the host are older than the repository."""
+    program("apt-get", f"#!/bin/sh\necho ' current | {published} | x' > {tmp_path}/lists\n")
+    program("apt-cache", f"#!/bin/sh\ngrep -s $2 {tmp_path}/lists\n")
+    done = play(
+        [
+            task("installed", "current", corrected="current=1.0.0-1", configured=True, check=True),
+            task("new host", corrected="none=1.0.0-1", configured=True),
+        ]
+    )
+    assert [(done[name]["source"], done[name]["package"]) for name in done.ran] == [
+        ("package", expected),
+        ("package", "none=1.0.0-1"),
+    ]
+
+
 def test_another_archive_fails_and_the_program_stays(play, task, url, release, tmp_path):
     other = release.parent / "other" / NAME
     other.parent.mkdir()
