@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from tests.support.code_blocks import code_blocks
-from tests.support.controller import Controller, clone, first_steps
+from tests.support.controller import Controller, clone
 from tests.support.hosts import EDGES, of
 from tests.support.log_archive import served
 from tests.support.notes_load import NotesLoad
@@ -48,16 +48,7 @@ def releases(tmp_path_factory):
 @pytest.fixture(scope="module")
 def one_host(user, lab, releases):
     """The platform that the README's commands create on the first host; returns their runs."""
-    _, commands = first_steps(user.source)
-    create, deploy = re.split(r"(?=^cd )", commands, flags=re.MULTILINE)
-    answers = {
-        "Public name": NAME,
-        "Addresses of the hosts": user.hosts[0],
-        "Networks or addresses": "",  # the address of this machine
-    }
-    as_user = f" --user {lab.env()['ssh']['user']}"
-    create = re.sub(r"(^tandem new .*?)(?= +#|$)", rf"\1{as_user}", create, flags=re.MULTILINE)
-    user.follow(create, {"tandem new": answers})
+    deploy = user.create_platform(user.source, NAME, user.hosts[0], lab.env()["ssh"]["user"])
     settings = user.home / "shop/inventory/group_vars/all/platform.yml"
     settings.write_text(f"{settings.read_text()}platform_logs: {{releases_url: '{releases[1]}'}}\n")
     return user.follow(deploy)
@@ -106,7 +97,9 @@ def test_no_write_fails_while_the_platform_grows(user, growth):
 
 
 def test_a_second_deployment_changes_nothing(user, platform):
-    """With the collection from its archive: both ways to install it are the same."""
+    """With the collection from its archive: both ways to install it are the same. Nor does an emptied secret store."""
+    before = user.secrets()
+    user.run("bash", "-c", "rm -r inventory/.secrets/*")
     archive = f"{user.home}/archive"
     user.run(
         "bash",
@@ -117,6 +110,7 @@ def test_a_second_deployment_changes_nothing(user, platform):
     run = user.tandem("deploy")
     print(f"{run.seconds:.0f} s")
     assert not run.hosts_changed, run.changed_tasks()
+    assert user.secrets() == before
 
 
 # -- the further applications of the page --------------------------------------------------------------

@@ -1,6 +1,5 @@
 """Two people deploy to one platform from computers of their own; others can't damage it."""
 
-import json
 import shutil
 import sys
 
@@ -20,18 +19,6 @@ SERVICES = "inventory/group_vars/all/services.yml"
 # What a host has of the platform's secrets: certificates, the Erlang cookie, passwords.
 FOLDERS = "/etc/tandem /etc/rabbitmq /var/lib/rabbitmq/.erlang.cookie /var/lib/tandem-secrets/secrets.vault"
 STATE = f"find {FOLDERS} -type f | sort | xargs md5sum"
-READ = """
-import json, sys
-from pathlib import Path
-from ansible.parsing.dataloader import DataLoader
-sys.path.insert(0, str(Path.home() / ".ansible/collections"))
-from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import identity, private_files
-store = Path("inventory/.secrets").resolve()
-vault = identity.open_vault(DataLoader(), store)
-contents = {name: path.read_bytes() for name, path in private_files.files_of(store).items()}
-plain = {name: vault.decrypt(text) if vault.is_encrypted(text) else text for name, text in contents.items()}
-print(json.dumps({name: text.decode() for name, text in plain.items()}))
-"""
 
 
 @pytest.fixture(scope="module")
@@ -69,12 +56,6 @@ def team(lab, tmp_path_factory):
 
 def state(lab):
     return [lab.run(host, ["sh", "-c", STATE]).stdout for host in HOSTS]
-
-
-def secrets(controller):
-    """All secrets as the controller reads them, without certificates."""
-    values = json.loads(controller.run("python", "-c", READ).output)
-    return {name: value for name, value in values.items() if not name.startswith("certificates/")}
 
 
 def add_service(number, controllers, fails):
@@ -119,7 +100,7 @@ def test_the_recovery_key_is_all_that_a_colleague_needs(lab, team):
 
 def test_no_secret_is_lost_or_generated_twice(lab, team):
     ann, bob, _ = team
-    known = secrets(ann)
+    known = ann.secrets()
     for number in range(RUNS):
         controller = (bob, ann)[number % 2]
         add_service(number, (ann, bob), fails=number == FAILS)
@@ -129,13 +110,13 @@ def test_no_secret_is_lost_or_generated_twice(lab, team):
         assert (run.rc != 0) == (number == FAILS), run.shown
         if run.rc:
             add_service(number, (ann, bob), fails=False)
-        present = secrets(controller)
+        present = controller.secrets()
         assert known.items() <= present.items()
         assert present[f"services/more{number}/api_key"] == f"key {number}"
         known = present
     for controller in (ann, bob):
         run = controller.tandem("deploy")
-        assert secrets(controller) == known
+        assert controller.secrets() == known
     assert not run.hosts_changed, run.changed_tasks()
 
 
@@ -156,4 +137,4 @@ def test_no_host_can_open_the_copy(lab, team):
         assert lab.run(host, search, timeout=300).stdout == "", host
     copy = lab.run(HOSTS[-1], ["cat", "/var/lib/tandem-secrets/secrets.vault"]).stdout
     assert archive.decrypt(copy, key)
-    assert [name for name, value in secrets(ann).items() if archive.decrypt(copy, value)] == []
+    assert [name for name, value in ann.secrets().items() if archive.decrypt(copy, value)] == []

@@ -12,6 +12,7 @@ import pytest
 import yaml
 
 from tandem_cli import catalog
+from tests.support.branches import add_branch, commit
 from tests.support.cluster import primary, psql
 from tests.support.hosts import APP_HOSTS
 from tests.support.playbook import INVENTORY, ROOT, playbook
@@ -68,20 +69,12 @@ def repository(tmp_path_factory):
     folder = tmp_path_factory.mktemp("origin") / "notes"
     shutil.copytree(ROOT / "examples/flask", folder)
 
-    def git(*words):
-        person = ["-c", "user.name=A", "-c", "user.email=a@example.org", "-c", "commit.gpgsign=false"]
-        subprocess.run(["git", "-C", folder, *person, *words], check=True, capture_output=True)
-
-    git("init", "-q", "-b", "main")
-    git("add", "-A")
-    git("commit", "-qm", "Notes")
+    commit(folder, {})
     code = (folder / "notes.py").read_text()
     for branch, text in ((CART, "cart"), (OTHER, "other")):
-        git("checkout", "-q", "-b", branch, "main")
-        changed = code.replace("return [text for", f'return ["{text}"] + [text for')
-        (folder / "notes.py").write_text(changed)
-        git("commit", "-qam", text)
-    git("checkout", "-q", "main")
+        add_branch(
+            folder, branch, {"notes.py": code.replace("return [text for", f'return ["{text}"] + [text for')}
+        )
     return folder
 
 

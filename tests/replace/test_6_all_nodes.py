@@ -1,10 +1,12 @@
 """All database nodes are lost with their disks, and the databases are restored on empty hosts."""
 
 import re
+import shutil
 import subprocess
 import time
 from datetime import UTC, datetime
 
+from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import identity, recovery_keys
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.identity import key_of
 
 from lab.disk import await_release
@@ -12,8 +14,8 @@ from lab.paths import disk_image
 from tests.replace.conftest import ALL
 from tests.support.hosts import DATA_HOSTS, WITNESS
 from tests.support.load import Load
-from tests.support.playbook import playbook
-from tests.support.secrets import SECRETS, unpack
+from tests.support.playbook import ROOT, playbook
+from tests.support.secrets import SECRETS
 
 ARCHIVED = 100
 """Seconds of orders before the loss: WAL is archived at least every 60 s."""
@@ -47,19 +49,24 @@ def test_everything_but_the_backups_of_one_site(lab, play, logs, tmp_path):
         state = disk / "upper/var/lib"
         owner = ["--owner=postgres", "--group=postgres"]
         subprocess.run(["tar", "-cz", *owner, "-C", state, "-f", copy, "pgbackrest"], check=True)
-        vault = (state / "tandem-secrets/secrets.vault").read_bytes()
+        restore_secrets(tmp_path, str(disk / "upper"))
     finally:
         subprocess.run(["umount", disk], check=True)
     lab.reset(*ALL, with_packages=True)
     with copy.open() as archive:
         copied = lab.popen(last, ["tar", "-xz", "-C", "/var/lib"], stdin=archive)
         assert copied.wait(timeout=60) == 0, copied.communicate()
-    key = tmp_path / "key"
-    key.write_text(key_of(SECRETS))
-    SECRETS.rename(tmp_path / "lost")
-    SECRETS.mkdir(mode=0o700)
-    unpack(vault, key, SECRETS)
     restore(play, load, lost_at)
+
+
+def restore_secrets(folder, *words, more=""):
+    """Lose the secret store and the key's file, and restore both. `more`: further input of the command."""
+    key, platform = key_of(SECRETS), identity.read(SECRETS).platform
+    shutil.move(SECRETS, folder / "lost")
+    shutil.move(recovery_keys.folder() / platform, folder / "key")
+    command = ["tandem", "secrets", "restore", *words]
+    subprocess.run(command, cwd=ROOT, input=f"{key}\n{more}\n", text=True, check=True)
+    assert (key_of(SECRETS), identity.read(SECRETS).platform) == (key, platform)
 
 
 def restore(play, load, lost_at, *variables):

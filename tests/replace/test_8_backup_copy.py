@@ -1,20 +1,16 @@
 """The bucket is emptied with the key of the platform, and all hosts are lost. Old versions restore everything."""
 
 import json
-import subprocess
 import time
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.identity import key_of
 
-from lab.paths import PROJECT
 from lab.world import s3
 from tests.replace.conftest import ALL
-from tests.replace.test_6_all_nodes import ARCHIVED, restore
+from tests.replace.test_6_all_nodes import ARCHIVED, restore, restore_secrets
 from tests.support.hosts import DATA_HOSTS, WITNESS
 from tests.support.load import Load
-from tests.support.s3_store import CA, folder_on_world, on_world
-from tests.support.secrets import SECRETS, unpack
+from tests.support.s3_store import on_world
 
 pytestmark = pytest.mark.full
 
@@ -34,29 +30,6 @@ def store(lab, tmp_path):
     """Run an S3 store on `world`; return its address and the file with its CA."""
     with on_world(lab, tmp_path, PORT) as found:
         yield found
-
-
-def vault_at(lab, endpoint, moment):
-    """Return the secret store as it was in the bucket, with the documented command."""
-    lab.run("world", "apt-get update && apt-get install -y rclone", timeout=300, check=True)
-    remote = {"TYPE": "s3", "PROVIDER": "Other", "ENV_AUTH": "true", "ENDPOINT": endpoint}
-    variables = {f"RCLONE_CONFIG_S3_{name}": value for name, value in remote.items()}
-    variables |= {"AWS_ACCESS_KEY_ID": s3.KEY_ID, "AWS_SECRET_ACCESS_KEY": s3.SIGNING_KEY}
-    at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(moment))
-    place = f"s3:copies/{lab_platform()}/{WITNESS}/"
-    authority = f"--ca-cert={folder_on_world(PORT)}/{CA}"
-    copy = ["rclone", authority, "copy", f"--s3-version-at={at}", "--include=/secrets.vault"]
-    settings = [f"{name}={value}" for name, value in variables.items()]
-    lab.run("world", ["env", *settings, *copy, place, "/run/vault"], timeout=60, check=True)
-    return lab.run("world", ["cat", "/run/vault/secrets.vault"], check=True).stdout
-
-
-def lab_platform():
-    """Return the name of the platform, which is the folder in the bucket."""
-    text = subprocess.run(
-        ["ansible-inventory", "--host", WITNESS], cwd=PROJECT, capture_output=True, text=True, check=True
-    ).stdout
-    return json.loads(text)["platform_name"]
 
 
 def test_everything_is_restored_from_old_versions(lab, play, logs, tmp_path, store):
@@ -79,15 +52,9 @@ def test_everything_is_restored_from_old_versions(lab, play, logs, tmp_path, sto
     for host in HOLDERS:
         lab.run(host, "systemctl stop tandem-backup-copy.timer tandem-backup-copy").check_returncode()
     time.sleep(2)
-    deleted_at = time.time()
     lab.run(WITNESS, ["python3", "-c", DELETE_ALL], timeout=300).check_returncode()
     lab.reset(*ALL, with_packages=True)
-    vault = vault_at(lab, endpoint, deleted_at)
-    key = tmp_path / "key"
-    key.write_text(key_of(SECRETS))
-    SECRETS.rename(tmp_path / "lost")
-    SECRETS.mkdir(mode=0o700)
-    unpack(vault.encode(), key, SECRETS)
+    restore_secrets(tmp_path, "--s3", "-e", variables, more=s3.SIGNING_KEY)
     restore(play, load, lost_at, variables)
     play("site.yml")
     for host in HOLDERS:

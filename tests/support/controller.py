@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import shlex
@@ -40,6 +41,19 @@ exec /usr/bin/{program} -F "$HOME/.ssh/config" "$@"
 """
 SSH_CONFIG = """IdentityFile none
 UserKnownHostsFile {home}/.ssh/known_hosts
+"""
+READ_SECRETS = """
+import json, sys
+from pathlib import Path
+from ansible.parsing.dataloader import DataLoader
+sys.path.insert(0, str(Path.home() / ".ansible/collections"))
+from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import identity
+store = Path("inventory/.secrets").resolve()
+vault = identity.open_vault(DataLoader(), store)
+files = {str(path.relative_to(store)): path for path in store.glob("[!.]*/**/[!.]*") if path.is_file()}
+contents = {name: path.read_bytes() for name, path in files.items()}
+plain = {name: vault.decrypt(text) if vault.is_encrypted(text) else text for name, text in contents.items()}
+print(json.dumps({name: text.decode() for name, text in plain.items()}))
 """
 
 
@@ -110,6 +124,24 @@ class Controller:
         """Install the command and the collection from a Git repository, with the README's commands."""
         install, *_ = first_steps(source)
         self.run("bash", "-ec", f"export LC_ALL=C.UTF-8\n{install}")
+
+    def create_platform(self, source: Path, name: str, address: str, user: str) -> str:
+        """Write a platform on one host with the README's commands; return those that deploy it, for `follow`."""
+        _, commands = first_steps(source)
+        create, deploy = re.split(r"(?=^cd )", commands, flags=re.MULTILINE)
+        answers = {
+            "Public name": name,
+            "Addresses of the hosts": address,
+            "Networks or addresses": "",  # the address of this machine
+        }
+        create = re.sub(r"(^tandem new .*?)(?= +#|$)", rf"\1 --user {user}", create, flags=re.MULTILINE)
+        self.follow(create, {"tandem new": answers})
+        return deploy
+
+    def secrets(self) -> dict[str, str]:
+        """Return all secrets as this controller reads them, without certificates."""
+        values = json.loads(self.run("python", "-c", READ_SECRETS).output)
+        return {name: value for name, value in values.items() if not name.startswith("certificates/")}
 
     def share(self, other: Controller) -> None:
         """Use the installation of another controller."""

@@ -43,7 +43,7 @@ def test_a_changed_recipe_is_built_and_replaces_the_old_one(builds, monkeypatch)
     making.make(["victoria-logs"])
     changed = dataclasses.replace(RECIPES_BY_NAME["victoria-logs"], version="1.52.3")
     monkeypatch.setitem(RECIPES_BY_NAME, "victoria-logs", changed)
-    assert packages(making.make(["victoria-logs"])) == ["victoria-logs_1.52.3_amd64.deb"]
+    assert packages(making.make(["victoria-logs"])) == ["victoria-logs_1.52.3-1_amd64.deb"]
     assert builds == ["victoria-logs", "victoria-logs"]
 
 

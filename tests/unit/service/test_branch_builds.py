@@ -1,13 +1,14 @@
 """A branch gets neither files nor keys of the controller, and no build gets the recovery key. Real npm, pip and git."""
 
 import hashlib
+import json
 import os
 import platform
 import shutil
 import sys
 import tempfile
+import zipfile
 from pathlib import Path
-from threading import Thread
 
 import pytest
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases import pip
@@ -22,8 +23,9 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.releases.deployer 
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sandbox import Sandbox
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.target import Target
 
-from tests.unit.service.branch_world import KEY, PRIVATE, Registry, commit, contents, git, write
+from tests.support.branches import PRIVATE, commit, git, node_project, running_registry, write
 
+KEY = "dummy-recovery-key"
 FLASK = {"app.py": "", "requirements.lock": ""}
 HASH = f"--hash=sha256:{'a' * 64}"
 OTHER_MACHINE = "aarch64" if platform.machine() == "x86_64" else "x86_64"
@@ -41,10 +43,8 @@ def outside(monkeypatch):
 
 @pytest.fixture
 def registry():
-    with Registry() as server:
-        Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+    with running_registry() as server:
         yield server
-        server.shutdown()
 
 
 @pytest.fixture
@@ -79,6 +79,15 @@ def branch(own):
     return make
 
 
+def contents(release, cache):
+    """Return the files of a release by name."""
+    found = {}
+    for wheel in json.loads(Path(release.archive).read_text())["wheels"]:
+        with zipfile.ZipFile(cache.folder / "wheels" / wheel["sha256"] / wheel["file"]) as archive:
+            found |= {name: archive.read(name).decode() for name in archive.namelist()}
+    return found
+
+
 # -- links and local packages ---------------------------------------------------------------------------
 
 
@@ -101,9 +110,9 @@ def test_a_link_of_a_branch_does_not_leave_its_repository(branch, outside, name,
 
 
 @pytest.mark.parametrize("kind", ["folder", "site"])
-def test_also_in_a_project_for_node_js_and_a_site(branch, registry, outside, kind):
+def test_also_in_a_project_for_node_js_and_a_site(branch, outside, kind):
     with pytest.raises(ReleaseError, match=r"app/a\.txt is not part of the repository"):
-        branch({**registry.project(), "a.txt": outside / "private/index.html"}, kind=kind)
+        branch({**node_project(), "a.txt": outside / "private/index.html"}, kind=kind)
 
 
 def test_the_folder_of_the_app_is_no_link_out(app, branch, outside):
@@ -218,14 +227,14 @@ def tokens(monkeypatch):
 
 
 def test_npm_has_the_variables_of_the_user_but_not_the_recovery_key(own, registry, tokens):
-    own({**registry.project(), ".npmrc": registry.npmrc(TOKENS)})
+    own({**node_project(), ".npmrc": registry.npmrc(TOKENS)})
     assert "dummy-of-npm" in registry.received
     assert KEY not in registry.received
 
 
 def test_for_a_branch_npm_has_only_the_variables_that_are_named(branch, cache, registry, tokens):
     release = branch(
-        {**registry.project(), ".npmrc": registry.npmrc(TOKENS)}, ["NPM_TOKEN", "TANDEM_RECOVERY_KEY"]
+        {**node_project(), ".npmrc": registry.npmrc(TOKENS)}, ["NPM_TOKEN", "TANDEM_RECOVERY_KEY"]
     )
     assert [name for name in contents(release, cache) if "node_modules" in name and "/." not in name] == [
         "node_modules/left/package.json"
@@ -239,7 +248,7 @@ def test_a_branch_uses_the_registry_of_the_user_and_its_login_if_that_is_named(
     branch, registry, outside, reads
 ):
     write(outside, {"home/.npmrc": registry.npmrc("dummy-login")})
-    branch(registry.project(), reads)
+    branch(node_project(), reads)
     assert "/left/" in registry.received
     assert ("dummy-login" in registry.received) == bool(reads)
 
@@ -253,9 +262,9 @@ def test_a_build_can_not_make_npm_send_variables(own, cache, registry, tokens, o
         "for-aarch64": {"optional": True, "cpu": ["arm64"]},
     }
     later = {
-        f"later/{name}": text for name, text in registry.project(right={"optional": True}, **compiled).items()
+        f"later/{name}": text for name, text in node_project(right={"optional": True}, **compiled).items()
     }
-    files = registry.project("cp later/* later/.npmrc .", **compiled)
+    files = node_project("cp later/* later/.npmrc .", **compiled)
     release = own({**files, **later, "later/.npmrc": registry.npmrc(TOKENS)}, machine=machine)
     packages = {name.split("/")[1] for name in contents(release, cache) if name.startswith("node_modules/")}
     assert packages - {".package-lock.json"} == {"left", f"for-{machine}"}
@@ -268,7 +277,7 @@ def test_a_build_can_not_make_npm_send_variables(own, cache, registry, tokens, o
 def test_the_build_of_a_branch_sees_no_other_files_and_variables(branch, cache, registry, outside, tokens):
     """Also without `platform_build_reads`."""
     script = f"(env; cat /proc/*/environ {outside}/private/*; ls -d /etc/ssh /etc/shadow) > seen; true"
-    seen = contents(branch({**registry.project(script), ".npmrc": registry.npmrc("none")}), cache)["seen"]
+    seen = contents(branch({**node_project(script), ".npmrc": registry.npmrc("none")}), cache)["seen"]
     assert "PATH=" in seen
     assert not [text for text in ("dummy", "/etc/ssh\n", "/etc/shadow\n") if text in seen]
 
@@ -285,19 +294,19 @@ def test_a_package_of_a_branch_is_built(branch, cache):
 def test_programs_behind_a_link_are_found(branch, cache, registry, outside, monkeypatch):
     write(outside, {"tool-1/bin/tool": "#!/bin/sh\necho found", "tool": Path("tool-1")})
     monkeypatch.setenv("PATH", f"{outside}/tool/bin:{os.environ['PATH']}")
-    release = branch({**registry.project("tool > seen"), ".npmrc": registry.npmrc("none")})
+    release = branch({**node_project("tool > seen"), ".npmrc": registry.npmrc("none")})
     assert contents(release, cache)["seen"] == "found\n"
 
 
 def test_a_link_that_the_build_of_a_site_makes_is_refused(branch, registry, outside):
-    files = {**registry.project(f"ln -s {outside}/private dist"), ".npmrc": registry.npmrc("none")}
+    files = {**node_project(f"ln -s {outside}/private dist"), ".npmrc": registry.npmrc("none")}
     with pytest.raises(ReleaseError, match="dist is a link out of the site"):
         branch(files, kind="site")
 
 
 def test_a_link_that_the_build_of_assets_makes_is_refused(branch, registry, outside):
     script = f"mkdir dist; touch dist/a.js; ln -s {outside}/private/index.html b.txt"
-    files = {**registry.project(script), ".npmrc": registry.npmrc("none")}
+    files = {**node_project(script), ".npmrc": registry.npmrc("none")}
     settings = {"pyproject.toml": '[tool.tandem]\nassets = "assets"\n'}
     with pytest.raises(ReleaseError, match=r"assets/b\.txt, a link out of the app"):
         branch({**FLASK, **settings, **{f"assets/{name}": text for name, text in files.items()}})
@@ -313,7 +322,7 @@ def test_without_a_sandbox_no_code_of_a_branch_runs(own):
 def test_a_merged_branch_is_built_again(own, branch, cache, registry, monkeypatch):
     """With the variables that the branch did not get."""
     monkeypatch.setenv("API_URL", "https://shop.example.org")
-    files = {**registry.project("echo $API_URL > seen"), ".npmrc": registry.npmrc("none")}
+    files = {**node_project("echo $API_URL > seen"), ".npmrc": registry.npmrc("none")}
     assert contents(branch(files), cache)["seen"] == "\n"
     assert contents(own(files, sandbox=Sandbox.find()), cache)["seen"] == "https://shop.example.org\n"
 
@@ -335,7 +344,7 @@ def test_no_program_gets_the_recovery_key(own, app, registry, tmp_path, monkeypa
     )
     monkeypatch.setenv("PATH", f"{tmp_path}/bin:{os.environ['PATH']}")
     monkeypatch.setattr(pip, "_command", lambda: ["pip"])
-    assets = {**registry.project("mkdir dist; touch dist/a.js"), ".npmrc": registry.npmrc("none")}
+    assets = {**node_project("mkdir dist; touch dist/a.js"), ".npmrc": registry.npmrc("none")}
     files = {
         "pyproject.toml": '[tool.tandem]\nassets = "assets"\n',
         "requirements.lock": f"rules @ git+file://{tmp_path}/rules@{number}",
