@@ -5,8 +5,8 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 packages=(
-  apt-cacher-ng apt-utils bubblewrap buildah ca-certificates chromium dnsmasq-base e2fsprogs git gpg gpg-agent iproute2 make mmdebstrap nftables
-  fonts-dejavu-core openssh-client postgresql procps python3 python3-venv rabbitmq-server redis-server rsync skopeo systemd-container util-linux
+  apt-cacher-ng apt-utils bubblewrap buildah ca-certificates chromium curl dnsmasq-base e2fsprogs git gpg gpg-agent iproute2 make mmdebstrap nftables
+  fonts-dejavu-core openssh-client postgresql procps python3 python3-venv qemu-utils rabbitmq-server redis-server rsync ruby skopeo systemd-container util-linux
 )
 
 # npm makes the files for browsers of releases; one from elsewhere does as well, and Debian's could not stand beside it.
