@@ -98,7 +98,7 @@ faults: setup ## Run every fault ROUNDS times on the running lab (two hours), or
 	@$(PYTEST) tests/faults -v -s --rounds $(ROUNDS) $(if $(RESUME),--resume) $(if $(FAULTS),-k '$(subst $(space), or ,$(strip $(FAULTS)))')
 
 .PHONY: upgrade
-upgrade: setup packages ## Deploy an earlier version on a new lab (DEPLOYED=COMMIT), store data, upgrade under load, and test the data; some tests with TESTS="releases messages"
+upgrade: setup packages ## Deploy an earlier version on a new lab (DEPLOYED=99bccd7d or ed14efa), store data, upgrade under load, and test the data; some tests with TESTS="releases messages"
 	@$(PYTEST) tests/upgrade -v -s $(if $(DEPLOYED),--deployed $(DEPLOYED)) $(if $(TESTS),-k '$(subst $(space), or ,$(strip $(TESTS)))')
 
 .PHONY: replace

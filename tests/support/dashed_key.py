@@ -5,11 +5,11 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.store import (
-    generate,
+from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.private_files import (
     make_private_directories,
     write_private,
 )
+from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.store import generate
 
 from tests.support.tokens import Key
 

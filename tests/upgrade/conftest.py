@@ -1,13 +1,16 @@
 """A new lab is deployed by an earlier version, with its own inventory, and then by this one, while users order.
 
-Before the upgrade, the function `store` of each test file stores data; the fixture `stored` is what it returned.
+Before the first deployment, the function `configure` of a test file returns further variables of the inventory. Before
+the upgrade, its function `store` stores data; the fixture `stored` is what that returned.
 """
 
 from __future__ import annotations
 
 import shutil
+import subprocess
 import time
 from collections.abc import Mapping
+from contextlib import ExitStack
 from dataclasses import dataclass
 from types import ModuleType
 from typing import Any
@@ -21,12 +24,25 @@ from tests.support.playbook import ROOT, Run
 from tests.upgrade.versions import Version, unpack
 
 FOLDER = ROOT / ".cache" / "upgrade"
-# What the tests store needs more than the lab's inventory.
-OVERRIDE = {"services_override": {"products": {"volumes": ["/srv/uploads:/uploads:rw,backup"]}}}
+FORMAT_1, FORMAT_2 = "ed14efa", "99bccd7d"
 
 
 def pytest_addoption(parser):
-    parser.addoption("--deployed", metavar="COMMIT", default="ed14efa", help="the earlier version")
+    parser.addoption("--deployed", metavar="COMMIT", default=FORMAT_2, help="the earlier version")
+
+
+def pytest_collection_modifyitems(config, items):
+    command = ["git", "merge-base", "--is-ancestor", config.getoption("--deployed"), FORMAT_1]
+    if subprocess.run(command, cwd=ROOT, check=False).returncode == 0:
+        later = [item for item in items if item.get_closest_marker("format2")]
+        config.hook.pytest_deselected(items=later)
+        items[:] = [item for item in items if item not in later]
+
+
+def functions(request, name):
+    """The functions with this name in the files of the selected tests, by file."""
+    modules = dict.fromkeys(item.module for item in request.session.items)
+    return {module: getattr(module, name) for module in modules if hasattr(module, name)}
 
 
 @dataclass(frozen=True)
@@ -44,8 +60,6 @@ def project(request):
     folder = FOLDER / "project"
     shutil.rmtree(folder, ignore_errors=True)
     unpack(request.config.getoption("--deployed"), folder)
-    variables = folder / "inventories/lab/group_vars/all/services_override.yml"
-    variables.write_text(yaml.safe_dump(OVERRIDE))
     return folder
 
 
@@ -60,20 +74,29 @@ def lab(project):
 
 
 @pytest.fixture(scope="session")
-def earlier(lab, project):
+def earlier(request, lab, project):
     """The earlier version, with which the lab is deployed."""
     version = Version(project, project / "inventories/lab")
     version.verify()
-    run = version.play("site", log=FOLDER / "earlier.log")
-    print(f"deployed in {run.seconds:.0f} s")
-    return version
+    variables = {"services_override": {}}
+    with ExitStack() as stack:
+        stack.callback(Version(ROOT, version.inventory).publish_packages)
+        version.publish_packages()
+        for configure in functions(request, "configure").values():
+            more = configure(lab, version, stack)
+            variables["services_override"] |= more.pop("services_override", {})
+            variables |= more
+        (version.inventory / "group_vars/all/upgrade.yml").write_text(yaml.safe_dump(variables))
+        run = version.play("site", log=FOLDER / "earlier.log")
+        print(f"deployed in {run.seconds:.0f} s")
+        yield version
 
 
 @pytest.fixture(scope="session")
 def upgrade(request, lab, earlier):
     """Deploy this version under load."""
-    modules = dict.fromkeys(item.module for item in request.session.items)
-    stored = {module: module.store(lab, earlier) for module in modules if hasattr(module, "store")}
+    stored = {module: store(lab, earlier) for module, store in functions(request, "store").items()}
+    Version(ROOT, earlier.inventory).publish_packages()
     # Browsers wait while a switchover pauses writes; on a slow machine this takes more than the usual 5 s.
     with Load(lab, FOLDER / "load.log", seconds=3000, orders=0.5, reads=2, pages=0.5, patience=15) as load:
         run = Version(ROOT, earlier.inventory).attempt("site", log=FOLDER / "upgrade.log", nice=10)

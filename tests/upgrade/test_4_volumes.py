@@ -9,6 +9,10 @@ FOLDER = "/srv/uploads"
 RESTORE = f"restic --no-cache --no-lock restore latest:{FOLDER} --target {FOLDER} --delete"
 
 
+def configure(lab, earlier, stack):
+    return {"services_override": {"products": {"volumes": [f"{FOLDER}:/uploads:rw,backup"]}}}
+
+
 def store(lab, earlier):
     """Write a file, and back it up to both hosts."""
     run(lab, f"echo precious >{FOLDER}/file")

@@ -42,14 +42,24 @@ class Version:
             name, *options, inventory=str(self.inventory), log=log, project=self.checkout, nice=nice
         )
 
-    def tandem(self, *words: str) -> str:
+    def tandem(self, *words: str, input: str = "") -> str:
         """Run the command in the folder of the inventory; return its output. It must succeed."""
         command = [sys.executable, "-m", "tandem_cli", *words]
         done = subprocess.run(
-            command, cwd=self.inventory, env=self.environment, capture_output=True, text=True, check=False
+            command,
+            cwd=self.inventory,
+            env=self.environment,
+            input=input,
+            capture_output=True,
+            text=True,
+            check=False,
         )
         assert done.returncode == 0, done.stdout[-4000:] + done.stderr[-4000:]
         return done.stdout
+
+    def publish_packages(self) -> None:
+        """Let the lab's repository have the packages of this version."""
+        subprocess.run([sys.executable, "-m", "packages"], cwd=self.checkout, check=True)
 
     def verify(self) -> None:
         """Fail if programs would use the command or the collection of another checkout."""

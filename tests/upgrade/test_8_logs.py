@@ -1,0 +1,26 @@
+"""A log store that crashed on an entry of the earlier version has it afterwards, and those before and after it."""
+
+import uuid
+
+from tests.support.hosts import EDGES, of
+from tests.support.log_store import LogStore
+from tests.upgrade.test_6_messages import wait
+
+
+def store(lab, earlier):
+    """Log three entries, of which the second one has two identifiers; return the word in all of them."""
+    word = f"mark{uuid.uuid4().hex}"
+    for number, names in enumerate(("a", "ab", "c")):
+        entry = f"MESSAGE={word} {number}\n" + "".join(f"SYSLOG_IDENTIFIER={name}\n" for name in names)
+        lab.run(EDGES[0], ["logger", "--journald"], input=entry, check=True)
+    return word
+
+
+def test_all_entries_are_in_both_stores(lab, present, stored):
+    for host in of("obs"):
+        print(
+            host,
+            lab.run(host, "journalctl -u tandem-victoria-logs | grep -c 'panic: FATAL'").stdout.strip(),
+            "crashes",
+        )
+        wait(lambda host=host: LogStore(lab, host).count(stored, seconds=4 * 3600) == 3, 120)
