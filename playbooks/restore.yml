@@ -151,7 +151,9 @@
 # A standby has not always kept the WAL that this needs.
 - name: Copy the database to the standby
   import_playbook: plays/postgres.yml
-  when: not ansible_check_mode and hostvars[groups.database_standby | first].pgbackrest_rewind.stdout != 'rewound'
+  when:
+    - not ansible_check_mode and 'database_standby' in groups
+    - hostvars[groups.database_standby | first].pgbackrest_rewind.stdout != 'rewound'
   vars:
     postgres_recreate: "{{ groups.database_standby | first }}"
     postgres_complete: true

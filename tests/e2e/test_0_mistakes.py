@@ -37,7 +37,7 @@ def team(lab, tmp_path_factory):
         commit(ann.home / "examples/flask", {})
         ann.follow(deploy)
         ann.tandem("secrets", "set", "notes", "payment_key", input="dummy payment key\n")
-        ann.tandem("deploy", "notes")
+        ann.tandem("deploy")
         for name in ("shop", "examples"):
             shutil.copytree(ann.home / name, bob.home / name, ignore=shutil.ignore_patterns(".secrets"))
         bob.folder = bob.home / "shop"

@@ -27,7 +27,7 @@ RANDOM_LENGTH = 32
 RANDOM_ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
 PART = re.compile(r"[A-Za-z0-9_][A-Za-z0-9._@-]*")
 PUBLIC = ".pem"
-SHOWN = 8  # names in a message
+SHOWN = 5  # names in a message
 
 
 class SecretError(Exception):

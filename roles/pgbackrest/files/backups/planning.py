@@ -59,7 +59,7 @@ def plan(to: str, repositories: list[str], seconds: float) -> str:
         f"Lost: everything written since then, in the last {duration(lost)}.",
         f"Backup: {known['label']} of {known['host']}, {duration(target.timestamp() - known['stop'])} older.",
         f"Duration: about {duration(seconds + 30)} without the services.",
-        "Kept: the other database node keeps its data until the restored one accepts writes. The archive keeps all.",
+        "Kept: the archive keeps all. A standby keeps its data until the restored node accepts writes.",
     ]
     lines += warnings(known)
     if known["done"]:
