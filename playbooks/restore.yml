@@ -182,7 +182,7 @@
       tandem.platform.units:
         units:
           - {name: tandem-stall-guard.service, state: started}
-      when: inventory_hostname == platform.postgres.monitor.host
+      when: inventory_hostname == platform.postgres.monitor.host and platform.postgres.nodes | length > 1
 
 - name: Finish the restore
   hosts: data:witness
