@@ -2,12 +2,13 @@
 
 import json
 import shutil
+from dataclasses import replace
 
 import pytest
 
 from tests.support.branches import add_branch, commit, git
 from tests.support.cluster import primary, psql
-from tests.support.shop import Browser
+from tests.support.shop import visitor
 
 pytestmark = pytest.mark.format2
 
@@ -33,7 +34,7 @@ def code(earlier, text):
 
 
 def ask(lab, *request):
-    return Browser(lab, lab.env()["edges"][0], NAME).ask(*request)
+    return replace(visitor(lab, lab.env()["edges"][0]), name=NAME).ask(*request)
 
 
 def store(lab, earlier):
