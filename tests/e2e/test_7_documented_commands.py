@@ -25,6 +25,9 @@ REFUSED = {
     "replace_monitor": "the host of the failover monitor",
     "remove_host": "can only be replaced",
     "restore_latest": "has data of a database",
+    "remove_component": "one that the catalog does not use",
+    "restore_backups": "to a host with backups",
+    "preview -e branch=feature/cart": "feature/cart: ",  # it needs a wildcard, and the name of a service
     "restore_volume": "Volumes with backups",
     "rollback -e service=orders": "orders: there is no earlier release",
     "postgres_promote": "No promotion: no standby is disabled",

@@ -9,7 +9,7 @@ from tests.support.orderstate import outside, queued
 from tests.support.shop import logged_in, visitor
 
 DEAD = "notifications:order.paid:dead"
-RETRY = "retry:2m"
+RETRY = "retry:2m"  # one queue, or one for each consumer
 
 
 def store(lab, earlier):
@@ -21,7 +21,7 @@ def store(lab, earlier):
     behave(lab, MAILS_PORT, "normal")
     behave(lab, PAYMENTS_PORT, "unavailable")
     unpaid = order(lab)
-    wait(lambda: queued(lab)[RETRY], 90)
+    wait(lambda: any(count for name, count in queued(lab).items() if name.startswith(RETRY)), 90)
     forget(lab, "orders")
     behave(lab, PAYMENTS_PORT, "normal")
     return refused, unpaid
