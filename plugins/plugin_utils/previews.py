@@ -124,6 +124,10 @@ def _shown(
     platform["metrics"]["targets"] = [
         target for target in platform["metrics"]["targets"] if target["labels"].get("service") not in names
     ]
+    for exporter in filter(None, (view["exporter"] for view in platform["views"].values())):
+        exporter["databases"] = {
+            name: dsn for name, dsn in exporter["databases"].items() if name not in names
+        }
     return derivation
 
 

@@ -96,6 +96,16 @@ def given(shop):
     return run
 
 
+def test_no_metrics_are_read_from_the_database_of_a_preview(given):
+    """They would fail after its removal, which does not deploy the exporter."""
+
+    def databases(platform):
+        return [view["exporter"]["databases"] for view in platform["views"].values()]
+
+    assert any("orders" in found for found in databases(given().platform))
+    assert databases(given(preview()).platform) == databases(given().platform)
+
+
 def test_a_preview_is_a_service_like_others_but_nobody_is_called_for_it(given):
     one = preview()
     before, found = given().platform, given(one).platform
