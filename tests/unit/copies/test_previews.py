@@ -98,6 +98,7 @@ def given(shop):
 
 def test_no_metrics_are_read_from_the_database_of_a_preview(given):
     """They would fail after its removal, which does not deploy the exporter."""
+    given.shop.add_host("spb-obs1", "spb", "10.2.0.41", "obs")
 
     def databases(platform):
         return [view["exporter"]["databases"] for view in platform["views"].values()]
