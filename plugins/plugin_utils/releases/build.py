@@ -130,11 +130,10 @@ def _notices(item: Inputs, cache: Cache, built: bool) -> Iterator[str]:
         yield from images.notices(item.app.source, built)
         return
     if item.app.kind in ("folder", "site") and item.app.folder == Path(item.app.source):
-        own = [(project.folder, project.files) for project in item.projects] or [
-            (item.app.folder, item.files)
-        ]
-        for link in (folder / name for folder, files in own for name in links_out(folder, files)):
-            yield (LINKED_FOLDER if link.is_dir() else LINKED_FILE).format(link=link)
+        folders = {project.folder: project.files for project in item.projects}
+        for folder, files in (folders or {item.app.folder: item.files}).items():
+            for link in (folder / name for name in links_out(folder, files)):
+                yield (LINKED_FOLDER if link.is_dir() else LINKED_FILE).format(link=link)
         yield from not_fetched.notices(item.app.folder, item.files or item.projects[0].files)
     if item.program and (names := cache.read("not-compiled", item.program)):
         yield NOT_COMPILED.format(folder=item.app.source, names=", ".join(names))
@@ -403,12 +402,10 @@ def _is_package(item: Inputs) -> bool:
 
 def _remove_hidden(folder: Path, names: Iterable[str]) -> None:
     """Remove the settings of tools after a build: they can have tokens, and every user of a host can read a release."""
-    for name in names:
+    for path in (folder / name for name in names):
         # The build can have replaced a folder by a link.
-        if Path(name).name.startswith(".") and (folder / name).parent.resolve().is_relative_to(
-            folder.resolve()
-        ):
-            (folder / name).unlink(missing_ok=True)
+        if path.name.startswith(".") and path.parent.resolve().is_relative_to(folder.resolve()):
+            path.unlink(missing_ok=True)
 
 
 def _service(item: Inputs) -> str:

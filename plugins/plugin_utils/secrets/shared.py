@@ -208,9 +208,8 @@ class SharedStore:
             return {}
         remote = archive.secrets_of(archive.unpack(packed))
         # Another copy of the same version does not have the changes that led to the one of this folder.
-        self._merge(
-            remote, record, key, state if is_same or state.version < record["version"] else Published()
-        )
+        before = state if is_same or state.version < record["version"] else Published()
+        self._merge(remote, record, key, before)
         return guarded.histories(remote)
 
     def _merge(

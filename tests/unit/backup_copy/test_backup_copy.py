@@ -225,7 +225,9 @@ def test_the_copy_continues_after_a_crash_during_its_check(make_host, store, mon
     host.run("copy")
     host.check_is_due()
     put, locks = store.put, []
-    command = ["--unshare-pid", "/usr/bin/python3", "-I", "/run/backup_copy.py", "copy"]
+    command = "/usr/bin/python3 -I /run/backup_copy.py copy"
+    # A lock counts for 30 minutes while any process has its number. The second run does not reach this one.
+    later = "for _ in $(/usr/bin/seq 500); do /bin/true; done;"
 
     def crash_at_second_lock(name, *more):
         """The first one is that of the backup; the second one, of the check, is exclusive."""
@@ -239,11 +241,11 @@ def test_the_copy_continues_after_a_crash_during_its_check(make_host, store, mon
         return made
 
     monkeypatch.setattr(store, "put", crash_at_second_lock)
-    process = subprocess.Popen([*host.sandbox, *command])
+    process = subprocess.Popen([*host.sandbox, "--unshare-pid", "/bin/sh", "-c", f"{later} {command}"])
     assert process.wait() == -9
     assert [name for name in store.names() if "/locks/" in name] == locks[1:]
     before = host.state()
-    host.execute(*command)
+    host.execute("--unshare-pid", *command.split())
     after = host.state()
     assert after["copied"] > before["copied"] and after["verified"]["at"] and after["verified"]["ok"]
 

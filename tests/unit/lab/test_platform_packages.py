@@ -12,6 +12,7 @@ from lab.paths import PROJECT
 INPUT = {
     "ansible_facts": {"virtualization_tech_guest": ["container"]},
     "exporters_run": ["node", "postgres", "nginx", "valkey", "blackbox"],
+    "victorialogs_program": {"package": "victoria-logs=1"},
 }
 """Input of the roles with which they install all that a lab host may need."""
 OTHER_REPOSITORIES = {"grafana"}
