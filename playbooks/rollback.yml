@@ -71,6 +71,16 @@
         service_alone: "{{ (platform.views | tandem.platform.service_duties(inventory_hostname, groups['service_hosts'])).alone }}"
         service_timeouts: "{{ platform.timeouts.haproxy }}"
 
+- name: Serve the static files of the earlier release
+  hosts: edge:!unreachable
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Serve the static files of the earlier release
+      ansible.builtin.import_tasks: tasks/earlier_files.yml
+      vars:
+        earlier_releases: "{{ service_rollback.releases }}"
+
 - name: Check the platform from the users' side
   import_playbook: plays/smoke.yml
 

@@ -1,5 +1,5 @@
 ---
-# Deploys the services of the catalog: builds the releases on the controller, migrates the databases once, drains and restarts
+# Deploys the services of the catalog: builds the releases, migrates the databases once, drains and restarts
 # outdated instances one at a time. If `deploy_services` is set (playbooks/deploy.yml), only
 # these catalog entries are deployed.
 - name: Build the releases
@@ -35,6 +35,23 @@
       vars:
         names: "{{ platform.views[inventory_hostname].services | map(attribute='name') }}"
       changed_when: false
+
+- name: Build on the hosts
+  hosts: service_hosts
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  tasks:
+    - name: Build on the hosts
+      ansible.builtin.include_role:
+        name: tandem.platform.service
+        tasks_from: build
+        rolespec_validate: false
+      vars:
+        service_releases: "{{ service_built.releases }}"
+        service_builds: >-
+          {{ platform.views | tandem.platform.service_builds(inventory_hostname, ansible_play_hosts, hostvars, service_built.releases) }}
+      when: service_built.on_hosts | length > 0
 
 # Every edge can show pages of a new release, so all edges need its files before the first instance starts.
 - name: Deploy static files to the edges

@@ -43,3 +43,9 @@
         service_releases: "{{ canary_rollback.releases }}"
         service_deployment: "{{ canary_rollback.deployment }}"
         service_migrate: []
+
+    - name: Serve the static files of the earlier release
+      ansible.builtin.import_tasks: earlier_files.yml
+      vars:
+        earlier_releases: "{{ canary_rollback.releases }}"
+      when: inventory_hostname in groups['edge']

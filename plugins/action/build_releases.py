@@ -13,6 +13,7 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.project_files import ENCRYPTED, read_text
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build import (
     ReleaseError,
     common_machine,
@@ -23,7 +24,10 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.releases.deployer 
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.inputs import App
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.rollbacks import active, notice
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sandbox import Sandbox
+from ansible_collections.tandem.platform.plugins.plugin_utils.releases.settings import Build, Settings
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.target import Target
+from ansible_collections.tandem.platform.plugins.plugin_utils.revisions.build_variables import build_variables
+from ansible_collections.tandem.platform.plugins.plugin_utils.revisions.revision import RevisionError
 
 KINDS = ("archive", "folder", "wheel", "requirement", "site", "image")
 NO_SANDBOX = (
@@ -60,6 +64,7 @@ class ActionModule(ActionBase):
                         "python": {"type": "str", "default": Target.python},
                         "machine": {"type": "str", "default": Target.machine},
                         "image": {"type": "dict", "default": {}},
+                        "settings": {"type": "dict", "default": {}},
                     },
                 },
                 "machines": {"type": "dict", "default": {}},
@@ -81,6 +86,7 @@ class ActionModule(ActionBase):
                     app["source"],
                     target(app, arguments["machines"].get(app["service"], {})),
                     app["image"],
+                    self._settings(app["settings"]),
                 )
                 for app in arguments["apps"]
             ]
@@ -90,7 +96,7 @@ class ActionModule(ActionBase):
                 made = make_all([app for app in apps if (app.service in untrusted) == branch], cache, sandbox)
                 unprotected |= not (branch or sandbox.program) and any(release.built for release in made)
                 releases += made
-        except ReleaseError as error:
+        except (ReleaseError, RevisionError) as error:
             raise AnsibleActionFail(
                 f"The releases could not be built; nothing was changed.\n{error}"
             ) from None
@@ -106,6 +112,10 @@ class ActionModule(ActionBase):
                 "archive": release.archive,
                 "static": release.static,
                 "site": release.service in sites,
+                "plan": release.plan,
+                "files": release.files,
+                "has_files": bool(release.files),
+                "packages": list(release.packages),
             }
             for release in releases
         }
@@ -117,6 +127,7 @@ class ActionModule(ActionBase):
         }
         for service, rollback in rolled_back.items():
             result["releases"][service] = cache.keep(rollback["description"])
+        result["on_hosts"] = [name for name, release in result["releases"].items() if release.get("plan")]
         result["rolled_back"] = {service: notice(service, item) for service, item in rolled_back.items()}
         result["deployment"] = {
             "time": int(time.time()),
@@ -125,3 +136,14 @@ class ActionModule(ActionBase):
             "rejected": {service: item["rejected"] for service, item in rolled_back.items()},
         }
         return result
+
+    def _settings(self, given: dict[str, Any]) -> Settings:
+        """Return the settings of a release, with the variables of its build. Raises `RevisionError`."""
+        more: dict[str, Any] = {"build": Build(**given["build"])} if "build" in given else {}
+        if sources := given.get("variables"):
+            texts = {
+                path: read_text(path, self._loader.get_text_file_contents) for path in sources["env_files"]
+            }
+            encrypted = [path for path in texts if Path(path).read_bytes().startswith(ENCRYPTED)]
+            more["variables"] = build_variables(sources, texts, encrypted)
+        return Settings(**given | more)

@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
+from ansible_collections.tandem.platform.plugins.module_utils.edge.static_sets import FILES
 from ansible_collections.tandem.platform.plugins.plugin_utils.bundles import execute_with_bundle
 
 MODULE = "tandem.platform.static_files"
@@ -36,12 +37,19 @@ class ActionModule(ActionBase):
         )
         releases = arguments["releases"]
         wanted = {name: release["id"] if release.get("static") else "" for name, release in releases.items()}
+        archives = {name: release.get("static") for name, release in releases.items()}
+        for name, release in releases.items():
+            # A service without a release in this run keeps its files.
+            if release.get("has_files") or not release:
+                wanted[name + FILES], archives[name + FILES] = release.get("id", ""), release.get("files")
+        earlier = [name for name in wanted if wanted[name] and not archives[name]]
         sites = [name for name, release in releases.items() if release.get("site")]
-        parameters = {"wanted": wanted, "sites": sites, "keep": arguments["keep"]}
+        parameters = {"wanted": wanted, "sites": sites, "earlier": earlier, "keep": arguments["keep"]}
         answer = self._execute_module(module_name=MODULE, module_args=parameters, task_vars=variables)
         if answer.get("missing") and not self._task.check_mode and not answer.get("failed"):
-            archives = {name: Path(releases[name]["static"]) for name in answer["missing"]}
-            answer = self._place(archives, parameters, variables)
+            answer = self._place(
+                {name: Path(archives[name]) for name in answer["missing"]}, parameters, variables
+            )
         answer.pop("missing", None)
         answer.pop("invocation", None)
         result.update(answer)

@@ -82,13 +82,16 @@ def _state(release: str, rejected: list[str], hosts: Mapping[str, Mapping[str, A
 
 
 def _age(release: str, hosts: Mapping[str, Mapping[str, Any]]) -> str:
-    """Return how old a release's container image is; empty if it has none, or its builder does not tell."""
-    found = (host["installed"].get(release) or {} for host in hosts.values())
-    created = next((item["image"]["created"] for item in found if item.get("image")), 0)
-    return (
-        f", image of {time.strftime('%Y-%m-%d', time.gmtime(created))}, {_days(created)} old"
+    """Return how old a release's container image or runtime is; nothing for Debian's, which get updates."""
+    found: Mapping[str, Any] = next(
+        filter(None, (host["installed"].get(release) for host in hosts.values())), {}
+    )
+    times = {f"{name} {one['version']}": one["built"] for name, one in found.get("runtimes", {}).items()}
+    times["image"] = (found.get("image") or {}).get("created")
+    return "".join(
+        f", {what} of {time.strftime('%Y-%m-%d', time.gmtime(created))}, {_days(created)} old"
+        for what, created in times.items()
         if created
-        else ""
     )
 
 

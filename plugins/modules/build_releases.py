@@ -22,6 +22,8 @@ description:
   - An app folder whose C(tool.tandem.assets) names a folder with C(package.json) and C(package-lock.json) has
     static files. C(npm ci) and C(npm run build) run in a copy of it before the wheel is built; the content of
     C(dist), except C(manifest.json), is stored for M(tandem.platform.static_files).
+  - Dependencies without a wheel and build commands are left to M(tandem.platform.host_builds).
+  - Writes the lock of a runtime that has none yet.
   - Connects to no host. Builds releases in check mode, too.
 options:
   apps:
@@ -58,6 +60,10 @@ options:
         description: The hosts' machine, as printed by C(uname -m), if I(machines) does not have it.
         type: str
         default: x86_64
+      settings:
+        description: What the catalog says about the release, such as its runtime and build commands.
+        type: dict
+        default: {}
   machines:
     description:
       - By service and machine the hosts, from P(tandem.platform.service_machines#filter). A service whose hosts have
@@ -114,6 +120,11 @@ releases:
   returned: success
 built:
   description: The services whose releases were not in the cache.
+  type: list
+  elements: str
+  returned: success
+on_hosts:
+  description: The services whose releases need M(tandem.platform.host_builds).
   type: list
   elements: str
   returned: success

@@ -183,11 +183,9 @@ def run(parameters: dict[str, Any], check_mode: bool) -> dict[str, Any]:
             result = verb(acting, services, False)
         except RollError as error:
             # A part runs the release of its service.
-            owners = [
-                item.get("release_of") for item in parameters["services"] if item["name"] == error.service
-            ]
-            for owner in owners:
-                history.mark_failed(owner or error.service)
+            failed = [item for item in parameters["services"] if item["name"] in error.services]
+            for owner in {item.get("release_of") or item["name"] for item in failed}:
+                history.mark_failed(owner)
             raise
         for name in parameters["changed_logs"]:
             acting.managers.systemd.call("try-restart", "--", f"systemd-journald@{name}.service")

@@ -17,6 +17,7 @@ module: smoke
 short_description: Request URLs through given addresses and report those that fail
 description:
   - Sends GET requests over HTTPS to the given addresses, with the host name as SNI and Host.
+  - Warns of status 400, with which applications refuse host names that they do not know.
   - Repeats until every request succeeds or the timeout is over. Changes nothing.
 options:
   requests:
@@ -166,9 +167,16 @@ def main() -> None:
         module.fail_json(
             msg="These do not answer as they should:\n  "
             + "\n  ".join(lines)
-            + "\nNext: on that edge, `journalctl -u nginx"
-            " -u haproxy -n 50`; then `ansible-playbook playbooks/service.yml -e service=NAME -e verb=ps`.",
+            + "\nNext: status 500 comes from the service, and `tandem logs SERVICE` has its exception. For others: "
+            "`tandem ps`, and on that edge `journalctl -u nginx -u haproxy -n 50`.",
             answers=answers,
+        )
+    for address in sorted(
+        {address for found in answers.values() for address in found if found[address] == "400"}
+    ):
+        module.warn(
+            f"{address} answers 400. Next: if users get that too, the service may not accept this host name (Django: "
+            "ALLOWED_HOSTS); `tandem logs SERVICE` tells"
         )
     module.exit_json(changed=False, answers=answers)
 

@@ -8,6 +8,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from pathlib import Path
 from typing import Any
 
@@ -16,6 +17,7 @@ from ansible_collections.tandem.platform.plugins.module_utils.edge.static_sets i
     Change,
     StaticError,
     apply,
+    has,
     plan,
 )
 
@@ -24,7 +26,8 @@ module: static_files
 short_description: Install the static files of services' releases, and static sites, on an edge
 description:
   - Installs the static files of M(tandem.platform.build_releases), without network access, as
-    C(/var/lib/tandem/static/SERVICE/), for NGINX to serve; those of static sites as C(/var/lib/tandem/sites/SERVICE/).
+    C(/var/lib/tandem/static/SERVICE/), for NGINX to serve; those of C(static_files) as
+    C(/var/lib/tandem/files/SERVICE.files/), and those of static sites as C(/var/lib/tandem/sites/SERVICE/).
   - One call for all services. Only files of releases that the host lacks are sent to it. A release's files
     are activated
     atomically, after all of them are on disk.
@@ -46,6 +49,11 @@ options:
     description: Set by the action plugin; not for playbooks.
     type: dict
   sites:
+    description: Set by the action plugin; not for playbooks.
+    type: list
+    elements: str
+    default: []
+  earlier:
     description: Set by the action plugin; not for playbooks.
     type: list
     elements: str
@@ -78,13 +86,19 @@ removed:
 
 
 def run(
-    wanted: dict[str, str], sites: list[str], keep: int, bundle: str | None, check_mode: bool
+    wanted: dict[str, str],
+    sites: list[str],
+    keep: int,
+    bundle: str | None,
+    check_mode: bool,
+    earlier: Collection[str] = (),
 ) -> dict[str, Any]:
     """Return what changes; make the changes once everything that is missing is here.
 
-    `wanted`: a release's id by service, empty where the release has no files; `sites`: which are static sites.
+    `wanted`: a release's id by service, empty where the release has no files; `sites`: which are static sites;
+    `earlier`: which return to a release after a rollback. The controller does not send its files again.
     """
-    releases = {service: release for service, release in wanted.items() if release}
+    releases = {name: one for name, one in wanted.items() if one and (name not in earlier or has(name, one))}
     changes = plan(releases, wanted, keep, sites=sites)
     missing = [change.service for change in changes if change.missing]
     if changes and not check_mode and (bundle or not missing):
@@ -110,6 +124,7 @@ def main() -> None:
             "keep": {"type": "int", "default": 3},
             "wanted": {"type": "dict"},
             "sites": {"type": "list", "elements": "str", "default": []},
+            "earlier": {"type": "list", "elements": "str", "default": []},
             "bundle": {"type": "path"},
         },
         supports_check_mode=True,
@@ -124,6 +139,7 @@ def main() -> None:
             parameters["keep"],
             parameters["bundle"],
             module.check_mode,
+            parameters["earlier"],
         )
     except (StaticError, OSError) as error:
         module.fail_json(msg=f"The static files could not be installed. {error}")

@@ -9,10 +9,16 @@ from typing import Any
 
 
 def execute_with_bundle(
-    action: Any, module: str, arguments: dict[str, Any], bundle: Path, variables: dict[str, Any]
+    action: Any,
+    module: str,
+    arguments: dict[str, Any],
+    bundle: Path,
+    variables: dict[str, Any],
+    fetched: Path | None = None,
 ) -> dict[str, Any]:
     """Copy `bundle` to the host, run `module` there with its path as the argument `bundle`, remove it again.
 
+    With `fetched`, the module writes its answer into the same file, which is copied there if it succeeds.
     `action` is the running `ActionBase`; what it offers for this is named with an underscore, and meant for its heirs.
     """
     action._make_tmp_path()
@@ -23,6 +29,8 @@ def execute_with_bundle(
         answer: dict[str, Any] = action._execute_module(
             module_name=module, module_args={**arguments, "bundle": remote}, task_vars=variables
         )
+        if fetched and not answer.get("failed"):
+            action._connection.fetch_file(remote, str(fetched))
     finally:
         action._remove_tmp_path(shell.tmpdir)
     return answer

@@ -5,13 +5,15 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
 # As in releases: neither tests nor what tools create.
 LEFT_OUT = {"build", "dist", "docs", "node_modules", "test", "tests", "venv"}
-SOURCES = {".cjs", ".js", ".mjs", ".prisma", ".py", ".ts"}
+SOURCES = {".cjs", ".js", ".jsx", ".mjs", ".prisma", ".py", ".ts", ".tsx"}
+# Stand for what is known only when the entry is written.
+SERVICE, PUBLIC_NAME = "@SERVICE@", "@PUBLIC_NAME@"
 
 
 class NotReady(Exception):
@@ -25,9 +27,10 @@ class NotReady(Exception):
 class NotLocked(NotReady):
     """Only the lock of an application's packages is missing. `command`: a line for the shell that writes it."""
 
-    def __init__(self, command: str) -> None:
+    def __init__(self, command: str, folder: Path) -> None:
         super().__init__(f"Lock its packages: {command}")
         self.command = command
+        self.folder = folder
 
 
 @dataclass(frozen=True)
@@ -35,7 +38,9 @@ class Application:
     """An application and the keys of its catalog entry, except those that depend on the platform and its hosts.
 
     `keys`: without `hosts`, `port` and `routes`; `text`: its source code or program; `is_web`: it answers requests;
-    `source`: the key with its path.
+    `source`: the key with its path. `parts`: the keys of further processes, by the end of their names. `open`: what the
+    user has to decide. `files`: the texts of files for the inventory's folder, by their paths there. All texts can have
+    `SERVICE` and `PUBLIC_NAME`.
     """
 
     name: str
@@ -44,10 +49,14 @@ class Application:
     text: str = ""
     is_web: bool = True
     source: str = "app"
+    parts: dict[str, dict[str, Any]] = field(default_factory=dict)
+    open: list[str] = field(default_factory=list)
+    files: dict[str, str] = field(default_factory=dict)
 
     def health(self) -> dict[str, str]:
         """Return the key for the health check: applications without the usual page need only accept connections."""
-        return {"health": "tcp"} if self.is_web and "health/ready" not in self.text else {}
+        is_known = "health" in self.keys or "health/ready" in self.text
+        return {"health": "tcp"} if self.is_web and not is_known else {}
 
     def serves(self, route: str) -> bool:
         """Return whether it knows paths below a route, such as /notes/."""
@@ -59,7 +68,7 @@ def label(text: str, default: str, longest: int = 20) -> str:
 
     `longest`: maximum number of characters; names of services have at most 20.
     """
-    return re.sub(r"[^a-z0-9]+", "-", text.lower()).strip("-0123456789")[:longest].strip("-") or default
+    return re.sub(r"[^a-z0-9]+", "-", text.lower()).lstrip("-0123456789")[:longest].strip("-") or default
 
 
 def source_files(folder: Path) -> list[Path]:

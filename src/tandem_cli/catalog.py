@@ -3,19 +3,21 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
 import yaml
 
-from tandem_cli.application import Application
+from tandem_cli.application import PUBLIC_NAME, SERVICE, Application
 
 Services = Mapping[str, Mapping[str, Any]]
 
 FIRST_PORT = 5000
 PORT_STEP = 100  # more than a service can have instances
 INDENT = "  "
+MARK = "TODO"  # begins the lines about what the user has to decide
+ANY_NAME = "{{ platform_public_names[0] }}"
 
 
 class Loader(yaml.SafeLoader):
@@ -33,33 +35,69 @@ def read(text: str) -> dict[str, dict[str, Any]]:
     return {str(name): entry for name, entry in entries.items() if isinstance(entry, dict)}
 
 
-def new_entry(application: Application, services: Services, folder: Path) -> str:
-    """Return the entry of an application as YAML; empty if the catalog has it.
+def new_name(application: Application, services: Services) -> str:
+    """Return a name for an application's entry that no other one has."""
+    numbered = (f"{application.name[:17]}-{number}" for number in range(2, len(services) + 3))
+    return next(name for name in (application.name, *numbered) if name not in services)
 
-    `folder`: where relative paths of the catalog start.
+
+def new_entry(application: Application, services: Services, folder: Path, public_name: str = ANY_NAME) -> str:
+    """Return the entries of an application and its parts as YAML; empty if the catalog has it.
+
+    `folder`: where relative paths of the catalog start. `public_name`: at which users reach the platform.
     """
     path = os.path.relpath(application.path, folder)
-    if any(entry.get(application.source) == path for entry in services.values()):
+    known = ((entry.get(application.source), entry.get("working_dir")) for entry in services.values())
+    if (path, application.keys.get("working_dir")) in known:
         return ""
-    names = [
-        application.name,
-        *(f"{application.name[:17]}-{number}" for number in range(2, len(services) + 3)),
-    ]
-    name = next(name for name in names if name not in services)
+    name, undecided = new_name(application, services), list(application.open)
     keys: dict[str, Any] = {
         application.source: path,
         "hosts": "app",
         **application.keys,
         **application.health(),
     }
+    if "env_file" in keys:
+        keys["env_file"] = os.path.relpath(keys["env_file"], folder)
     if "static" in application.keys:
         keys = {"app": path, "static": True, "routes": place(application, name, services)["routes"]}
     elif application.is_web:
         keys = {application.source: path, "hosts": "app", **place(application, name, services)} | keys
     else:
         keys["connects"] = ["internet"]  # such as a bot that polls
-    lines = [f"{INDENT}{key}: {flow(value)}{comment(key, keys)}" for key, value in keys.items()]
-    return "\n".join([f"{name}:", *lines, ""])
+    shared = [entry for entry in services.values() if "hostnames" not in entry]
+    for key in ("static_files", "uploads"):
+        if any(entry.get(key, {}).keys() & keys.get(key, {}).keys() for entry in shared):
+            undecided.append(
+                f"another service has the paths of its files: add hostnames, and  {key}: {flow(keys.pop(key))}"
+            )
+    entries = {name: keys} | {
+        f"{name}-{end}": {"part_of": name, **part} for end, part in application.parts.items()
+    }
+    blocks = [[f"{one}:", *lines(filled(own, name, public_name))] for one, own in entries.items()]
+    blocks[0] += [f"{INDENT}# {MARK}: {filled(text, name, public_name)}" for text in undecided]
+    return "".join(f"{line}\n" for block in blocks for line in block)
+
+
+def filled(value: Any, service: str, public_name: str = ANY_NAME) -> Any:
+    """Return a value with the names in the place of their marks."""
+    if isinstance(value, dict):
+        return {key: filled(item, service, public_name) for key, item in value.items()}
+    if isinstance(value, list):
+        return [filled(item, service, public_name) for item in value]
+    return (
+        value.replace(SERVICE, service).replace(PUBLIC_NAME, public_name) if isinstance(value, str) else value
+    )
+
+
+def lines(keys: Mapping[str, Any]) -> Iterator[str]:
+    """Return the lines of an entry; mappings that people will extend have a line for each key."""
+    for key, value in keys.items():
+        if key in ("build", "environment"):
+            yield f"{INDENT}{key}:"
+            yield from (f"{INDENT * 2}{inner}: {flow(item)}" for inner, item in value.items())
+        else:
+            yield f"{INDENT}{key}: {flow(value)}{comment(key, keys)}"
 
 
 def place(application: Application, name: str, services: Services) -> dict[str, Any]:
@@ -86,15 +124,15 @@ def comment(key: str, keys: Mapping[str, Any]) -> str:
     text = {
         "broker": "its address is in BROKER_URL",
         "database": "its address is in DATABASE_URL",
-        "health": "better: a page that returns 200 when it can process requests",
+        "uploads": "everybody can read these files",
         "strip_prefix": "the service receives paths without the route",
     }.get(key, "")
     if key == "database" and "migrate" not in keys[key]:
         text += "; add `migrate`, the command that creates the tables"
-    if key == "command" and "port" not in keys:
+    if key == "health" and keys[key] == "tcp":
+        text = "better: a page that returns 200 when it can process requests"
+    if key == "command" and not keys.keys() & {"port", "part_of"}:
         text = "without `port` and `routes`: no web application was found"
-    if key == "environment" and None in keys[key].values():
-        text = "the code reads these variables: write their values, or remove what it does not need"
     return text and f"  # {text}"
 
 

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import os
 import re
-import shutil
 import sys
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 
 import click
@@ -16,12 +15,13 @@ from tandem_cli import catalog
 from tandem_cli.application import Application, NotLocked, NotReady
 from tandem_cli.hosts import addresses, choose_observability, hosts_text
 from tandem_cli.inventory import HOSTS, NO_OBSERVABILITY, PLATFORM, Answers, firewall, ssh_user, write_files
+from tandem_cli.locks import lock_packages
 from tandem_cli.networks import networks, outside, own_addresses
 from tandem_cli.projects import read_application
 from tandem_cli.running import execute
-from tandem_cli.versions import collection_module
 
 CATALOG = "inventory/group_vars/all/services.yml"
+SECRETS = "inventory/.secrets"
 EMPTY_CATALOG = """\
 ---
 # One entry per service; docs/catalog.md describes all keys.
@@ -53,41 +53,25 @@ def optional(
     return lambda _, __, value: None if value is None else check(value)
 
 
-def application(value: str) -> Application | None:
-    """Read an application; an empty value is none."""
+def application(value: str, groups: Sequence[str] | None = None) -> Application | None:
+    """Read an application; an empty value is none. With `groups` of dependencies, its packages are locked again."""
     try:
         try:
-            return read_application(Path(value)) if value else None
+            return read_application(Path(value), groups) if value else None
         except NotLocked as error:
-            lock_packages(error.command)
+            lock_packages(error.command, error.folder, click.get_current_context().params["folder"] / SECRETS)
             return read_application(Path(value))
     except NotReady as error:
         steps = [f"  {number}. {step}" for number, step in enumerate(error.steps, start=1)]
         raise click.UsageError("\n".join([f"{value} can't be deployed yet. Next:", *steps])) from None
 
 
-def read_all(apps: Iterable[str]) -> list[Application]:
+def read_all(apps: Iterable[str], groups: Sequence[str] | None) -> list[Application]:
     """Read the applications that options name."""
     try:
-        return [found for app in apps if (found := application(app))]
+        return [found for app in apps if (found := application(app, groups))]
     except click.UsageError as error:
         raise click.ClickException(f"{error.message}\nThen run the same command again.") from None
-
-
-def lock_packages(command: str) -> None:
-    """Run the command that locks an application's packages. Raises `NotReady` if it can't."""
-    if not shutil.which("uv"):
-        raise NotReady("Install uv, which locks packages: pip install uv")
-    click.echo(f"Locking its packages: {command}")
-    # The lock begins with the command that renews it.
-    environment = {**os.environ, "UV_CUSTOM_COMPILE_COMMAND": command}
-    run = collection_module("releases.children").run
-    done = run(["/bin/sh", "-c", command], env=environment, capture_output=True, text=True)
-    if done.returncode != 0:
-        shown = collection_module("releases.tool_output").cause(done.stderr)
-        advice = collection_module("releases.locking").lock_advice(done.stderr)
-        steps = [f"{advice[0].upper()}{advice[1:]}"] if advice else []
-        raise NotReady(*steps, f"Correct this, and lock its packages: {command}\n{shown}")
 
 
 def on_terminal() -> bool:
@@ -143,6 +127,24 @@ def read_yaml(file: Path) -> str:
         raise click.ClickException(f"{file} is not in UTF-8. Next: save it as UTF-8") from None
 
 
+def public_name(files: Iterable[Path]) -> str:
+    """Return the first public name in the files of an inventory, or an expression for it."""
+    found = (
+        re.search(r"(?m)^platform_public_names:\s*[-\[]\s*[\"']?([\w.-]+)", read_yaml(file)) for file in files
+    )
+    return next((one[1] for one in found if one), catalog.ANY_NAME)
+
+
+def write_own_files(application: Application, name: str, folder: Path) -> None:
+    """Write the files that an application's entry names; those that exist stay as they are."""
+    for path, text in application.files.items():
+        file = folder / catalog.filled(path, name)
+        if not file.exists():
+            file.parent.mkdir(parents=True, exist_ok=True)
+            file.write_text(catalog.filled(text, name), encoding="utf-8")
+            click.echo(f"Created {file}")
+
+
 def add_to_catalog(folder: Path, applications: list[Application]) -> None:
     """Add the applications to the file with `services`, which is created if there is none."""
     files = sorted((folder / "inventory").rglob("*.y*ml"))
@@ -150,11 +152,12 @@ def add_to_catalog(folder: Path, applications: list[Application]) -> None:
     file = (with_services or [folder / CATALOG])[-1]  # Ansible uses the last one
     text = before = read_yaml(file) if file.exists() else ""
     text = text or EMPTY_CATALOG
-    added = []
+    added, name = [], public_name(files)
     for one in applications:
         entry = ""
         try:
-            if entry := catalog.new_entry(one, catalog.read(text), folder):
+            if entry := catalog.new_entry(one, catalog.read(text), folder, name):
+                write_own_files(one, catalog.new_name(one, catalog.read(text)), folder)
                 text = catalog.add(text, entry)
         except yaml.YAMLError as error:
             raise click.ClickException(f"Correct {file}: {error}") from None
@@ -168,6 +171,8 @@ def add_to_catalog(folder: Path, applications: list[Application]) -> None:
         file.write_text(text, encoding="utf-8", newline=line_end)
     if any(added):
         click.echo(f"Added to {file}:\n\n{''.join(added)}")
+    if any(f"# {catalog.MARK}: " in entry for entry in added):
+        click.echo(f"Before you deploy, decide what the lines with {catalog.MARK} say.")
     for one, entry in zip(applications, added, strict=True):
         variables = one.path / ".env"
         if entry and variables.is_file() and "static" not in one.keys:
@@ -222,6 +227,13 @@ def with_observability(file: Path, hosts: str, user: str | None) -> bool:
     help="Folder of an application, or a program; can be repeated. Empty: none yet.",
 )
 @click.option(
+    "--group",
+    "groups",
+    multiple=True,
+    help="A group of dependencies or an extra of a Python project to lock; can be repeated. Default: those named "
+    "deploy, postgres, postgresql, prod or production.",
+)
+@click.option(
     "--operators",
     callback=optional(networks_text),
     help="Networks or addresses that may use SSH, Grafana and the log pages. Empty: everyone.",
@@ -239,11 +251,12 @@ def new(
     datacenters: int | None,
     observability: bool | None,
     apps: tuple[str, ...],
+    groups: tuple[str, ...],
     operators: str | None,
     user: str | None,
 ) -> None:
     """Create an inventory and a service catalog in FOLDER, or add applications to them, and validate them."""
-    applications = read_all(apps)
+    applications = read_all(apps, groups or None)
     if not (folder / HOSTS).exists() or not (folder / PLATFORM).exists():
         name = name or click.prompt("Public name of your services", value_proc=domain_name)
         hosts = hosts or click.prompt(

@@ -1,55 +1,84 @@
-"""Read a project for Node.js: its start script becomes the command of a service."""
+"""Read a project for Node.js: its Procfile or its start script becomes the command of a service."""
 
 from __future__ import annotations
 
 import json
+import os
 import re
 import shlex
 from pathlib import Path
 from typing import Any
 
 from tandem_cli.application import Application, NotReady, label, source_files, source_text
+from tandem_cli.processes import Processes, command_of, one_command, read_processes
+from tandem_cli.versions import collection_module
 
 MAINS = ("server.js", "index.js", "app.js")
 DATABASE = re.compile(r'"(pg|postgres|knex|sequelize|typeorm|@prisma/client)"|DATABASE_URL')
-VARIABLE = re.compile(r"(\w+)=(.*)")
-PORT = re.compile(r"\$PORT\b|\$\{PORT(:?-[^}]*)?\}")
-# A release has been built, and its processes need neither a shell nor a file with variables.
-NOT_NEEDED = re.compile(r"^npm run build\s*(&&|;)\s*|^(exec|cross-env)\s+|\s--env-file(-if-exists)?[= ]\S+")
-OF_SHELL = re.compile(r"[|&;<>`]|\$(?!\{PORT\})")
+HEALTH = re.compile(r"""\b(?:app|fastify|server)\.get\(\s*["'`](/(?:health[\w/-]*|up))["'`]""")
 # They serve pages while people write them.
 DEVELOPMENT = {"astro", "ng", "parcel", "react-scripts", "vite", "vue-cli-service", "webpack"}
 
 
 def read_node(folder: Path) -> Application:
-    """Return a project for Node.js. Raises `NotReady`."""
+    """Return a project for Node.js; a member of a workspace is installed with all of it. Raises `NotReady`."""
     package = read_json(folder / "package.json")
-    if not (folder / "package-lock.json").exists():
-        if root := workspace(folder):
-            return read_member(folder, root)
-        command = ["npm", "install", "--package-lock-only", "--prefix", str(folder)]
-        if (folder / "npm-shrinkwrap.json").exists():
-            command = ["mv", str(folder / "npm-shrinkwrap.json"), str(folder / "package-lock.json")]
-        raise NotReady(f"Create {folder / 'package-lock.json'}: {shlex.join(command)}")
+    root = folder if package_manager(folder) else workspace(folder) or folder
+    require_lock(root)
     name = label(str(package.get("name") or folder.resolve().name).rpartition("/")[2], "app")
+    scripts = scripts_of(package)
     mains = [file for file in (package.get("main"), *MAINS) if file and (folder / file).exists()]
     # Without a script, `npm start` runs server.js.
-    line = start_script(package) or (f"node {mains[0]}" if mains else "")
-    if "build" in (package.get("scripts") or {}) and (not line or line.split()[0] in DEVELOPMENT):
+    starts = [f"npm run {one}" for one in ("start:prod", "start") if one in scripts] + [
+        f"node {one}" for one in mains
+    ]
+    processes = read_processes(
+        folder, next(iter(starts), ""), {"start": next(iter(starts[-1:]), ""), **scripts}
+    )
+    if "build" in scripts and (not processes.web or processes.web.split()[0] in DEVELOPMENT):
         return Application(name, folder, {"static": True}, is_web=False)
-    environment, words = command_of(line)
-    if not words or words[0] not in {"node", *programs(read_json(folder / "package-lock.json"))}:
-        raise NotReady(
-            f"Write a script `start` into {folder}/package.json that is one command of node or of a package in "
-            f"dependencies: it is {line!r}"
-        )
-    return application(name, folder, folder, words, environment)
+    if not processes.web:
+        raise NotReady(f"Write a script `start` into {folder}/package.json, or a Procfile: it has no program")
+    text = source_text([*source_files(folder), folder / "package.json"])
+    keys = {"node": version(folder), **process_keys(processes, text, Path(os.path.relpath(folder, root)))}
+    if processes.build:
+        own = [[package_manager(root), "run", "build"]] if "build" in scripts else []
+        keys["build"] = keys.get("build", {}) | {
+            "commands": [*own, *(one_command([one]) for one in processes.build)]
+        }
+    if (folder / ".env.production").is_file():
+        keys["env_file"] = folder / ".env.production"
+    program = keys["command"][0]
+    is_for_development = program in package.get("devDependencies", {})
+    undecided = [
+        f"releases are without devDependencies: write a command without {program}"
+    ] * is_for_development
+    return Application(name, root, keys, text, parts=processes.parts(), open=undecided)
+
+
+def process_keys(processes: Processes, text: str, place: Path) -> dict[str, Any]:
+    """Return the keys for a project's processes. `text`: its source code; `place`: its folder in the workspace."""
+    environment, words = command_of(processes.web)
+    keys: dict[str, Any] = {"working_dir": place.as_posix()} if place.parts else {}
+    keys["command"] = words
+    if words[:2] == ["next", "start"]:
+        # Otherwise it lists the host's addresses, which the sandbox does not allow.
+        words += [] if {"-H", "--hostname"} & set(words) else ["--hostname", "127.0.0.1"]
+        keys["writable"] = [(place / ".next/cache").as_posix()]
+        keys["build"] = {"network": True} if "next/font/google" in text else {}
+        keys["build"]["environment"] = {"NEXT_TELEMETRY_DISABLED": "1"}
+    if (page := HEALTH.search(text)) and "health/ready" not in text:
+        keys["health"] = page[1]
+    if DATABASE.search(text) or processes.release:
+        migrate = {"migrate": one_command(processes.release)} if processes.release else {}
+        keys["database"] = {"local_port": True, **migrate}
+    return keys | {"environment": {"NODE_ENV": "production", **environment}}
 
 
 def read_json(file: Path) -> dict[str, Any]:
     """Return the content of a file of npm. Raises `NotReady`."""
     try:
-        found = json.loads(file.read_text(encoding="utf-8-sig"))
+        found = json.loads(collection_module("releases.texts").read_text(file))
     except ValueError as error:
         raise NotReady(f"Correct {file}: {error}") from None
     if not isinstance(found, dict):
@@ -57,72 +86,47 @@ def read_json(file: Path) -> dict[str, Any]:
     return found
 
 
-def start_script(package: dict[str, Any]) -> Any:
-    """Return the script that starts a project in production; empty if it has none."""
-    scripts = package.get("scripts") or {}
-    return scripts.get("start:prod") or scripts.get("start") or ""
+def scripts_of(package: dict[str, Any]) -> dict[str, str]:
+    """Return the scripts of a package.json."""
+    return {name: line for name, line in (package.get("scripts") or {}).items() if isinstance(line, str)}
 
 
-def command_of(line: str) -> tuple[dict[str, str], list[str]]:
-    """Return the variables and the words of a script; no words if it needs a shell."""
-    before = None
-    while before != line:
-        before, line = line, NOT_NEEDED.sub("", line)
-    line = PORT.sub("${PORT}", line)
-    try:
-        words = [] if OF_SHELL.search(line) else shlex.split(line)
-    except ValueError:
-        words = []
-    environment = {}
-    while words and (variable := VARIABLE.fullmatch(words[0])):
-        environment[variable[1]] = variable[2]
-        words.pop(0)
-    return environment, words
+def version(folder: Path) -> int:
+    """Return the major version of Node.js that a project asks for, or else Debian's."""
+    asked = collection_module("releases.asked").node(collection_module("releases.inputs").reader(folder))
+    return int(asked.version if asked else collection_module("releases.runtimes").DEBIAN["node"])
 
 
-def programs(lock: dict[str, Any]) -> set[str]:
-    """Return the programs of the packages that a release has."""
-    return {
-        name
-        for item in lock.get("packages", {}).values()
-        if not item.get("dev")
-        for name in item.get("bin", {})
-    }
+def package_manager(folder: Path) -> str:
+    """Return npm or pnpm, by the lock in a folder; empty if it has none of them."""
+    locks = collection_module("releases.layout").NODE_LOCKS
+    found: list[str] = [tool for name, tool in locks.items() if (folder / name).exists()]
+    is_named = '"pnpm@' in collection_module("releases.texts").read_text(folder / "package.json")
+    return found[-1 if is_named else 0] if found else ""
 
 
-def application(
-    name: str, folder: Path, root: Path, words: list[str], environment: dict[str, str]
-) -> Application:
-    """Return the application in a folder; `root`: that of its release."""
-    if words[0] == "node":
-        words = ["/usr/bin/node", *words[1:]]
-    text = source_text([*source_files(folder), folder / "package.json"])
-    keys: dict[str, Any] = {"command": words, "packages": ["nodejs"], "jit": True}
-    if DATABASE.search(text):
-        keys["database"] = {"local_port": True}
-    if environment:
-        keys["environment"] = environment
-    return Application(name, root, keys, text)
+def require_lock(folder: Path) -> None:
+    """Raise `NotReady` if a project has no lock of npm or pnpm."""
+    if package_manager(folder):
+        return
+    for name, tool in collection_module("releases.layout").OTHER_LOCKS.items():
+        if (folder / name).exists():
+            raise NotReady(
+                f"Deploy it as an image, with  --app {folder}/Dockerfile  (docs/images.md): {tool} has locked it, and "
+                "without an image only the locks of npm and pnpm are installed"
+            )
+    command = ["npm", "install", "--package-lock-only", "--prefix", str(folder)]
+    if (folder / "npm-shrinkwrap.json").exists():
+        command = ["mv", str(folder / "npm-shrinkwrap.json"), str(folder / "package-lock.json")]
+    elif (folder / "pnpm-workspace.yaml").exists():
+        command = ["pnpm", "install", "--lockfile-only", "--dir", str(folder)]
+    raise NotReady(f"Create the lock of its packages: {shlex.join(command)}")
 
 
 def workspace(folder: Path) -> Path | None:
-    """Return the folder above a project that has the package-lock.json of its npm workspace."""
+    """Return the folder above a project that is the root of its workspace."""
     for above in folder.resolve().parents:
-        file = above / "package.json"
-        if file.exists() and '"workspaces"' in file.read_text(encoding="utf-8"):
+        package = collection_module("releases.texts").read_text(above / "package.json")
+        if '"workspaces"' in package or (above / "pnpm-workspace.yaml").exists():
             return above
     return None
-
-
-def read_member(folder: Path, root: Path) -> Application:
-    """Return a member of an npm workspace, which is installed with the whole workspace. Raises `NotReady`."""
-    place = folder.resolve().relative_to(root)
-    package = read_json(folder / "package.json")
-    line = start_script(package) or f"node {package.get('main') or MAINS[0]}"
-    environment, words = command_of(str(line))
-    if len(words) != 2 or words[0] != "node":
-        raise NotReady(
-            f"Name {root} instead, the npm workspace of {folder}, and write a script `start` into its package.json"
-        )
-    name = label(str(package.get("name", place.name)).rpartition("/")[2], "app")
-    return application(name, folder, root, ["node", str(place / words[1])], environment)

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 import shlex
+from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -17,8 +19,19 @@ PROJECT_FILES = ("package.json", "go.mod")
 COMPILED, SCRIPT = b"\x7fELF", b"#!"
 
 
-def read_application(path: Path) -> Application:
-    """Return the application in a folder or file. Raises `NotReady`."""
+def read_application(path: Path, groups: Sequence[str] | None = None) -> Application:
+    """Return the application in a folder or file. `groups`: of dependencies, for a new lock. Raises `NotReady`."""
+    found = read_project(path, groups)
+    if found.source == "app" and (path / DOCKERFILE).is_file():
+        offer = "its Dockerfile is not used: add what it installs to `packages`, or write `image` instead of `app`"
+        return replace(found, open=[*found.open, offer])
+    return found
+
+
+def read_project(path: Path, groups: Sequence[str] | None) -> Application:
+    """Return the application in a folder or file, by the kind of its project. Raises `NotReady`."""
+    if path.name == DOCKERFILE and path.is_file():
+        return read_image(path.parent)
     if path.is_file():
         return read_wheel(path) if path.suffix == ".whl" else read_program(path)
     if not path.exists():
@@ -26,7 +39,7 @@ def read_application(path: Path) -> Application:
     if is_image(path):
         return read_image(path)
     if is_python(path):
-        return read_folder(path)
+        return read_folder(path, groups)
     for name, read in (("package.json", read_node), ("go.mod", read_go), ("index.html", read_site)):
         if (path / name).exists():
             return read(path)
@@ -34,14 +47,19 @@ def read_application(path: Path) -> Application:
         return read_image(path)
     if any(path.glob("*.py")):
         raise NotReady(f"Write the packages that it needs into {path}/requirements.txt")
+    raise no_project(path)
+
+
+def no_project(path: Path) -> NotReady:
+    """Return the error for a folder without a project."""
     projects = [
         inner
         for inner in sorted(path.iterdir())
         if inner.is_dir() and (is_python(inner) or any((inner / name).exists() for name in PROJECT_FILES))
     ]
     if projects:
-        raise NotReady(f"Name one of these folders: {', '.join(map(str, projects))}")
-    raise NotReady(
+        return NotReady(f"Name one of these folders: {', '.join(map(str, projects))}")
+    return NotReady(
         f"Name a folder with pyproject.toml, package.json, go.mod or Dockerfile, or a compiled program: {path} is "
         "neither"
     )

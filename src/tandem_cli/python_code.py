@@ -112,20 +112,6 @@ def needs_arguments(function: ast.FunctionDef) -> bool:
     return len(given.posonlyargs + given.args) > len(given.defaults) or None in given.kw_defaults
 
 
-def needed_variables(modules: Modules) -> set[str]:
-    """Return the environment variables without which an import fails: `os.environ["NAME"]` outside of functions."""
-    return {
-        node.slice.value
-        for tree in modules.values()
-        for node in evaluated(tree)
-        if isinstance(node, ast.Subscript)
-        and isinstance(node.ctx, ast.Load)
-        and getattr(node.value, "attr", getattr(node.value, "id", "")) == "environ"
-        and isinstance(node.slice, ast.Constant)
-        and isinstance(node.slice.value, str)
-    }
-
-
 def import_root(modules: Modules, start: str, *named: str) -> str:
     """Return the folder in which the imports of a module begin, as a name; empty if that is the project's.
 

@@ -4,6 +4,7 @@
 
     <root>/static/<service>                    what NGINX serves: a link to the folder of all kept files
     <root>/sites/<service>                     the same for a static site, with its folders `now` and `earlier`
+    <root>/files/<service>.files               the same for `static_files`, by the paths of their addresses
     <root>/static-sets/<service>/sets/<id>/    the files of one release, complete or not there
     <root>/static-sets/<service>/kept          the ids of the releases whose files are kept, the newest first
     <root>/static-sets/<service>/all-<hash>/   hard links to the files of all of them
@@ -30,6 +31,7 @@ from pathlib import Path
 
 ROOT = Path("/var/lib/tandem")
 START, NOT_FOUND, APPLICATION = "index.html", "404.html", "app.html"
+FILES = ".files"  # after the name of a service, which can have `assets`, too
 # What a page that is open in a browser loads later.
 LOADED_LATER = frozenset({".css", ".js", ".mjs", ".wasm", ".woff", ".woff2"})
 
@@ -49,7 +51,11 @@ class Change:
 
     def link(self, root: Path) -> Path:
         """Return the link that NGINX follows."""
-        return root / ("sites" if self.is_site else "static") / self.service
+        return (
+            root
+            / ("files" if self.service.endswith(FILES) else "sites" if self.is_site else "static")
+            / self.service
+        )
 
     def other_link(self, root: Path) -> Path:
         """Return the link of a service that became a site, or of a site that became a service."""
@@ -69,7 +75,7 @@ def plan(
     keep what older releases left. All other services lose their files. `old`: how many older releases stay. `sites`:
     those of the services that are static sites.
     """
-    folders = [root / "static-sets", root / "static", root / "sites"]
+    folders = [root / "static-sets", root / "static", root / "sites", root / "files"]
     known = {path.name for folder in folders if folder.is_dir() for path in folder.iterdir()}
     stay = {*releases, *plain}
     gone = [Change(service, (), False) for service in sorted(known - stay)]
@@ -115,6 +121,11 @@ def _target(everything: Path) -> Path:
     return Path("..") / "static-sets" / everything.parent.name / everything.name
 
 
+def has(service: str, release: str, root: Path = ROOT) -> bool:
+    """Return whether the files of a release are on this edge."""
+    return (root / "static-sets" / service / "sets" / release).is_dir()
+
+
 def apply(changes: Iterable[Change], bundle: Path | None, root: Path = ROOT) -> None:
     """Make all changes; `bundle` is a tar archive with a `<service>.tar` for every release that is missing.
 
@@ -125,7 +136,7 @@ def apply(changes: Iterable[Change], bundle: Path | None, root: Path = ROOT) -> 
         if change.keep:
             _keep(change, bundle, root)
         else:
-            for folder in ("static", "sites", "static-sets"):
+            for folder in ("static", "sites", "files", "static-sets"):
                 _remove(root / folder / change.service)
 
 

@@ -20,12 +20,13 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from . import host
+from . import history, host, programs
 from .instances import Systemd, SystemdError
 
 UNITS = Path("/run/systemd/system")
 RUNTIME = Path("/run")
 COMMAND_MARK = "@COMMAND@"  # in the unit (roles/service/templates/command.unit.j2)
+IN_RELEASE = re.compile(rf"ExecStart=\S+/bin/{COMMAND_MARK}")  # not in an image
 # systemd.service(5): a unit that could not be run for a reason of the unit's own ends with 200 and more.
 FIRST_OF_SYSTEMD = 200
 JOURNAL_SECONDS = 60
@@ -51,7 +52,7 @@ def run(service: str, words: Sequence[str], record: bool, seconds: int, systemd:
 
     Raises `CommandError`, and `host.HostError` when the service is not deployed here.
     """
-    own = _own(service)
+    own, words = _own(service, words)
     name = f"tandem-command-{service}-{secrets.token_hex(4)}"
     with _folder(RUNTIME / name) as folder:
         unit = UNITS / f"{name}.service"
@@ -70,7 +71,7 @@ def on_terminal(service: str, words: Sequence[str]) -> list[str]:
 
     Raises `CommandError`, and `host.HostError` when the service is not deployed here.
     """
-    return terminal_words(_own(service), words)
+    return terminal_words(*_own(service, words))
 
 
 def terminal_words(own: str, words: Sequence[str]) -> list[str]:
@@ -85,14 +86,20 @@ def terminal_words(own: str, words: Sequence[str]) -> list[str]:
     return ["systemd-run", *options, *properties, "--", *program, *words[1:]]
 
 
-def _own(service: str) -> str:
-    revision = str(host.manifest(service)["revision"])
+def _own(service: str, words: Sequence[str]) -> tuple[str, Sequence[str]]:
+    """Return the service's unit for commands, and the words that take the place of its mark."""
+    manifest = host.manifest(service)
+    revision = str(manifest["revision"])
     own = host.command_text(service, revision)
     if own is None:
         raise CommandError(
             f"{service}: the host lacks the unit for commands of revision {revision}. Next: deploy it again"
         )
-    return own
+    if IN_RELEASE.search(own):
+        release = history.description(manifest.get("release_of") or service, manifest["release"])
+        if found := programs.found(words, release):
+            return IN_RELEASE.sub(f"ExecStart={COMMAND_MARK}", own), found
+    return own, words
 
 
 def unit_text(service: str, own: str, words: Sequence[str], folder: Path | None, seconds: int) -> str:

@@ -94,7 +94,7 @@ def description(service: str, release: str, root: Path = ROOT) -> dict[str, Any]
     """Return the description of an installed release, as the controller wrote it."""
     path = root / "services" / service / "releases" / release / "RELEASE"
     found: dict[str, Any] = json.loads(path.read_text(encoding="utf-8"))
-    if found["scripts"]:
+    if found.pop("format", None) is None and found["scripts"]:
         # The key means that the app is no Python package.
         found.pop("programs", None)
     return found

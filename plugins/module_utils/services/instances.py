@@ -20,6 +20,7 @@ from threading import Lock
 
 from ..host.systemd import properties
 from ..host.systemd import run as systemctl
+from . import causes
 from .host import read_text, unit_text
 
 UNIT_FOLDER = Path("/etc/systemd/system")
@@ -37,7 +38,7 @@ PROPERTIES = (
     "CanReload",
     "StatusText",
 )
-JOURNAL_LINES = 15
+JOURNAL_LINES = 500  # in which the cause of a failure is looked for
 CALL_SECONDS = 180
 # A service, one of its instances, and the revision that it shall run.
 Target = tuple[str, int, str]
@@ -256,7 +257,7 @@ class Systemd:
         self.write_unit(f"{service}@.service", text)
 
     def journal(self, unit: str, service: str, *identifiers: str) -> str:
-        """Return the end of a unit's journal, of the service itself and of systemd about it.
+        """Return the end of a unit's journal with its last exception, of the service itself and of systemd about it.
 
         Only of these syslog identifiers, if any are given.
         """
@@ -264,7 +265,7 @@ class Systemd:
         what += [f"--identifier={identifier}" for identifier in identifiers]
         command = ["journalctl", "--no-pager", "--output=short", *what]
         done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=CALL_SECONDS)
-        return done.stdout.strip() or "(empty)"
+        return causes.excerpt(done.stdout) or "(empty)"
 
     # -- as a manager of instances: see managers.Manager ----------------------------------------------
 

@@ -188,7 +188,7 @@ def merge(layer: Path, root: Path) -> None:
 def complete(root: Path) -> None:
     """Add what a service needs in the root of its image: mount points, and links to files of the host."""
     for name in MOUNT_POINTS:
-        _folders(root, name)
+        folders(root, name)
     for name in HOSTS_OWN:
         _drop(root / name)
         (root / name).symlink_to(f"/{HOST}/{name}")
@@ -198,7 +198,7 @@ def complete(root: Path) -> None:
     for name in HOSTS_IF_MISSING:
         folder = name.rpartition("/")[0]
         if all(_is_folder(root / above) for above in _above(folder)) and not os.path.lexists(root / name):
-            _folders(root, folder)
+            folders(root, folder)
             (root / name).symlink_to(f"/{HOST}/{name}")
 
 
@@ -220,8 +220,8 @@ def _is_folder(path: Path) -> bool:
     return not os.path.lexists(path) or (path.is_dir() and not path.is_symlink())
 
 
-def _folders(root: Path, name: str) -> None:
-    """Make a folder in the root of an image, whose links could lead out of it."""
+def folders(root: Path, name: str) -> None:
+    """Make a folder in merged layers, whose links could lead out of it."""
     for above in _above(name):
         _make_folder(root / above)
 

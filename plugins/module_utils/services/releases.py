@@ -3,21 +3,24 @@
 """Installed and missing releases on a host, and their installation. Knows nothing of Ansible.
 
     <root>/wheels/<name>-<version>-<hash>/            every wheel unpacked and compiled once
-    <root>/wheels/layer-<hash>/root/                  every layer of a container image, unpacked once
-    <root>/services/<service>/releases/<id>/site/     hard links to the files of its wheels
-                                            /bin/     console scripts
+    <root>/wheels/layer-<hash>/root/                  every layer, unpacked once: of an image, of an app, or a runtime
+    <root>/services/<service>/releases/<id>/site/     hard links to the files of its wheels and layers
+                                            /bin/     console scripts, programs of the app, and those of its runtime
                                             /root/    instead of both: the file system of its image, in the same way
                                             /RELEASE  its description
 
-A release is complete in itself (its files stay when an unpacked wheel is removed) and shares disk and memory
-with the others. A name under `wheels` or `releases` exists only when all below it is complete and on disk.
+A release is complete in itself (its files stay when an unpacked wheel is removed), except for its runtime, and shares
+disk and memory with the others. A name under `wheels` or `releases` exists only when all below it is complete and
+on disk.
 """
 
 from __future__ import annotations
 
+import glob
 import json
 import os
 import platform
+import shlex
 import shutil
 import stat
 import subprocess
@@ -25,18 +28,20 @@ import sys
 import tarfile
 import zipfile
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import IO, Any
 
-from . import layers
+from . import layers, trees
 
 ROOT = Path("/opt/tandem")
 HASH_LENGTH = 12
-LAYER = "layer"  # the file's name of every layer of an image
+LAYER = "layer"  # the file's name of every layer
 SPARE_BYTES = 512 * 1024**2  # stay free on a host
 COMPILE_JOBS = 2
-SCRIPT = """#!/usr/bin/python3 -Ps
+COMPILED = ".compiled-for-"  # and the version of Python: a file in an unpacked wheel
+FORMAT = 2  # of the file RELEASE
+SCRIPT = """#!{interpreter}
 import sys
 
 sys.path.insert(0, {site!r})
@@ -44,7 +49,9 @@ from {module} import {first}
 
 sys.exit({function}())
 """
-INTERPRETER = b"#!/usr/bin/python3 -Ps"
+DEBIAN_PYTHON = "/usr/bin/python3"
+# Scripts of npm's packages look for their files beside the path by which they were started, so a link does not do.
+WRAPPER = '#!/bin/sh\nexec {path} "$@"\n'
 
 
 class InstallError(Exception):
@@ -78,7 +85,9 @@ class Release:
     """A release's description from the controller.
 
     `programs`: paths below `site` by name, for apps that are no Python packages. `image`: the settings of a container
-    image, whose layers are `wheels`, the lowest first.
+    image, whose layers are `wheels`, the lowest first. `runtimes`: each with the hash of its `layer`, which is among
+    the wheels (empty for Debian's), and the paths of its `programs`. `mount_points`: folders below `site`. `packages`:
+    of Debian. `static_files`: folders below `site` by the paths of their addresses.
     """
 
     service: str
@@ -87,8 +96,12 @@ class Release:
     machine: str
     wheels: tuple[Wheel, ...]
     scripts: dict[str, str]
-    programs: dict[str, str] = field(default_factory=dict)
+    programs: dict[str, str] | None = None
     image: dict[str, Any] | None = None
+    runtimes: dict[str, dict[str, Any]] | None = None
+    mount_points: list[str] | None = None
+    packages: list[str] | None = None
+    static_files: dict[str, str] | None = None
 
     @staticmethod
     def read(description: dict[str, Any]) -> Release:
@@ -99,6 +112,22 @@ class Release:
     def path(self, root: Path) -> Path:
         """Return where it is, or would be."""
         return root / "services" / self.service / "releases" / self.id
+
+    @property
+    def runtime_layers(self) -> set[str]:
+        """The hashes of the layers that are used where they are unpacked."""
+        return {runtime["layer"] for runtime in (self.runtimes or {}).values()} - {""}
+
+    @property
+    def interpreter(self) -> str:
+        """The path of its Python."""
+        own = (self.runtimes or {}).get("python")
+        return str(own["programs"]["python3"]) if own else DEBIAN_PYTHON
+
+
+def layer_path(digest: str, root: Path = ROOT) -> Path:
+    """Return the folder with the files of a layer."""
+    return root / "wheels" / f"layer-{digest}" / "root"
 
 
 def missing_releases(releases: Iterable[Release], root: Path = ROOT) -> list[Release]:
@@ -116,7 +145,7 @@ def require_python(releases: Iterable[Release]) -> None:
     """Raise `InstallError` when the host's Python or machine is not the one that a release was made for."""
     here = f"{sys.version_info.major}.{sys.version_info.minor}", platform.machine()
     for release in releases:
-        if (release.python, release.machine) != here:
+        if (release.python if release.interpreter == DEBIAN_PYTHON else here[0], release.machine) != here:
             raise InstallError(
                 f"{release.service}: the release is made for Python {release.python} on {release.machine}, "
                 f"/usr/bin/python3 is {here[0]} on {here[1]}. Next: use Debian 13 hosts with the same processors"
@@ -128,19 +157,23 @@ def install(releases: Sequence[Release], bundle: Path, root: Path = ROOT) -> Non
 
     Raises `InstallError`. Releases appear only after all their files are written to disk.
     """
-    os.umask(0o022)
-    wheels = missing_wheels(releases, root)
-    _require_space(wheels, root)
-    with tarfile.open(bundle) as archive:
-        unpacked = [_unpack(wheel, archive, root) for wheel in wheels]
-    _compile([folder for folder, wheel in zip(unpacked, wheels, strict=True) if not wheel.is_layer])
-    _sync(root)
-    for folder, wheel in zip(unpacked, wheels, strict=True):
-        _rename(folder, root / "wheels" / wheel.key)
-    assembled = [(_assemble(release, root), release.path(root)) for release in releases]
+    unpack(missing_wheels(releases, root), bundle, root)
+    assembled = [(assemble(release, root), release.path(root)) for release in releases]
     _sync(root)
     for folder, target in assembled:
         _rename(folder, target)
+
+
+def unpack(wheels: Sequence[Wheel], bundle: Path, root: Path = ROOT) -> None:
+    """Unpack wheels and layers from a tar archive of their files. Raises `InstallError`."""
+    os.umask(0o022)
+    _require_space(wheels, root)
+    with tarfile.open(bundle) as archive:
+        unpacked = [_unpack(wheel, archive, root) for wheel in wheels]
+    if unpacked:
+        _sync(root)
+    for folder, wheel in zip(unpacked, wheels, strict=True):
+        _rename(folder, root / "wheels" / wheel.key)
 
 
 def _require_space(wheels: Iterable[Wheel], root: Path) -> None:
@@ -149,8 +182,8 @@ def _require_space(wheels: Iterable[Wheel], root: Path) -> None:
     free = shutil.disk_usage(next(path for path in (root, *root.parents) if path.exists())).free
     if needed and free < needed + SPARE_BYTES:
         raise InstallError(
-            f"The images need {needed // 1024**2} MiB in {root}, where {free // 1024**2} MiB are free. "
-            "Next: make space (docs/disk-space.md), or use smaller images"
+            f"The releases need {needed // 1024**2} MiB in {root}, where {free // 1024**2} MiB are free. "
+            "Next: make space (docs/disk-space.md), or make them smaller"
         )
 
 
@@ -210,7 +243,7 @@ def _unpack_layer(stream: IO[bytes], folder: Path) -> None:
     try:
         layers.unpack(stream, folder / "root")
     except layers.LayerError as error:
-        raise InstallError(f"a layer of an image can't be unpacked: {error}") from None
+        raise InstallError(f"a layer can't be unpacked: {error}") from None
 
 
 def _place(name: str) -> str | None:
@@ -229,70 +262,118 @@ def _place(name: str) -> str | None:
     return "/".join([".scripts", *parts[2:]]) if parts[1] == "scripts" else None
 
 
-def _compile(folders: Sequence[Path]) -> None:
-    """Compile to bytecode once: services can't write, and would else compile at every start.
+def _compile(release: Release, root: Path) -> None:
+    """Compile to bytecode once for each Python: services can't write, and would else compile at every start.
 
     A module that does not compile (a template, code for other versions) is no error: importing it would be.
     """
-    if not folders:
+    folders = [root / "wheels" / wheel.key for wheel in release.wheels if not wheel.is_layer]
+    is_own = release.interpreter != DEBIAN_PYTHON
+    if is_own:
+        folders.append(Path(release.interpreter).parents[1] / "lib" / f"python{release.python}")
+    todo = [folder for folder in folders if not (folder / f"{COMPILED}{release.python}").exists()]
+    if not todo:
         return
     # The files never change in place, so that Python need not compare times: unchecked-hash.
-    options = ["-q", "-q", "-j", str(COMPILE_JOBS), "--invalidation-mode", "unchecked-hash"]
-    subprocess.run([sys.executable, "-m", "compileall", *options, *map(str, folders)], check=False)
+    options = ["-q", "-q", "-f", "-j", str(COMPILE_JOBS), "--invalidation-mode", "unchecked-hash"]
+    python = release.interpreter if is_own else sys.executable
+    subprocess.run([python, "-I", "-m", "compileall", *options, *map(str, todo)], check=False)
+    _sync(root)
+    for folder in todo:
+        (folder / f"{COMPILED}{release.python}").touch()
 
 
-def _assemble(release: Release, root: Path) -> Path:
+def assemble(release: Release, root: Path = ROOT) -> Path:
+    """Make a release from its unpacked wheels, and return its folder, which does not have its name yet."""
     folder = _fresh(release.path(root))
     if release.image is not None:
         _assemble_image(release, folder, root)
         return folder
-    site, programs = folder / "site", folder / "bin"
+    _compile(release, root)
+    site = folder / "site"
     site.mkdir()
-    programs.mkdir()
     for wheel in release.wheels:
-        _link_tree(root / "wheels" / wheel.key, site)
-    final_site = str(release.path(root) / "site")
-    scripts = site / ".scripts"
+        if not wheel.is_layer:
+            _link_tree(root / "wheels" / wheel.key, site)
+    _write_programs(release, folder, root)
+    # Layers can have links, so nothing else is written into `site` after them.
+    for wheel in (wheel for wheel in release.wheels if wheel.is_layer):
+        _use_layer(wheel, folder, root)
+        if wheel.sha256 not in release.runtime_layers:
+            layers.merge(layer_path(wheel.sha256, root), site)
+            _forget_bytecode(layer_path(wheel.sha256, root), site)
+    for name in release.mount_points or ():
+        layers.folders(site, name)
+    _describe(release, folder)
+    return folder
+
+
+def _write_programs(release: Release, folder: Path, root: Path) -> None:
+    """Fill the folder `bin`."""
+    programs, scripts = folder / "bin", folder / "site" / ".scripts"
+    programs.mkdir()
+    final = release.path(root)
+    interpreter = (
+        f"{final}/bin/python3 -s" if release.interpreter != DEBIAN_PYTHON else f"{DEBIAN_PYTHON} -Ps"
+    )
     if scripts.is_dir():
         # Not the bytecode beside scripts that are named as modules.
         for script in sorted(path for path in scripts.iterdir() if path.is_file()):
-            _write_program(programs / script.name, _own_interpreter(script.read_bytes()))
+            _write_program(programs / script.name, _own_interpreter(script.read_bytes(), interpreter))
         shutil.rmtree(scripts)
     for name, point in release.scripts.items():
         module, function = point.split(":")
-        first = function.split(".")[0]
-        text = SCRIPT.format(site=final_site, module=module, first=first, function=function)
+        names = {"module": module, "first": function.split(".")[0], "function": function}
+        text = SCRIPT.format(interpreter=interpreter, site=str(final / "site"), **names)
         _write_program(programs / name, text.encode())
-    for name, path in release.programs.items():
-        (programs / name).symlink_to(f"../site/{path}")
-    _describe(release, folder)
-    return folder
+    for name, path in (release.programs or {}).items():
+        if release.runtimes:
+            _write_program(programs / name, WRAPPER.format(path=shlex.quote(f"{final}/site/{path}")).encode())
+        else:
+            (programs / name).symlink_to(f"../site/{path}")
+    for runtime in (release.runtimes or {}).values():
+        for name, path in runtime["programs"].items():
+            (programs / name).unlink(missing_ok=True)
+            (programs / name).symlink_to(path)
+
+
+def _use_layer(wheel: Wheel, folder: Path, root: Path) -> None:
+    """Record that a release needs a layer."""
+    (folder / "layers").mkdir(exist_ok=True)
+    if not (folder / "layers" / wheel.sha256).exists():
+        os.link(root / "wheels" / wheel.key / LAYER, folder / "layers" / wheel.sha256)
+
+
+def _forget_bytecode(layer: Path, site: Path) -> None:
+    """Remove the bytecode of the modules that a layer has replaced, which Python would use without a check."""
+    for name, _ in trees.walk(layer):
+        cache = (site / name).with_name("__pycache__")
+        if name.endswith(".py") and not cache.is_symlink():
+            for path in cache.glob(f"{glob.escape(Path(name).stem)}.*.pyc"):
+                path.unlink()
 
 
 def _assemble_image(release: Release, folder: Path, root: Path) -> None:
     layers.link_host(root / "host")
     (folder / "root").mkdir()
-    (folder / "layers").mkdir()
     for wheel in release.wheels:
-        layer = root / "wheels" / wheel.key
-        layers.merge(layer / "root", folder / "root")
-        if not (folder / "layers" / wheel.sha256).exists():
-            os.link(layer / LAYER, folder / "layers" / wheel.sha256)
+        layers.merge(layer_path(wheel.sha256, root), folder / "root")
+        _use_layer(wheel, folder, root)
     layers.complete(folder / "root")
     _describe(release, folder)
 
 
 def _describe(release: Release, folder: Path) -> None:
-    description = {**release.__dict__, "wheels": [wheel.__dict__ for wheel in release.wheels]}
-    if release.image is None:
-        del description["image"]
+    description = {key: value for key, value in asdict(release).items() if value is not None}
+    # Earlier versions wrote `programs` for all releases.
+    description["format"] = FORMAT
     (folder / "RELEASE").write_text(json.dumps(description, indent=1, sort_keys=True), encoding="utf-8")
 
 
-def _own_interpreter(content: bytes) -> bytes:
+def _own_interpreter(content: bytes, interpreter: str) -> bytes:
     """Replace the placeholder that wheels carry as a Python script's first line."""
     first, newline, rest = content.partition(b"\n")
-    return INTERPRETER + newline + rest if first.startswith(b"#!python") else content
+    return f"#!{interpreter}".encode() + newline + rest if first.startswith(b"#!python") else content
 
 
 def _write_program(path: Path, content: bytes) -> None:
@@ -305,7 +386,7 @@ def _link_tree(source: Path, target: Path) -> None:
     for place, _, names in os.walk(source):
         folder = target / Path(place).relative_to(source)
         folder.mkdir(parents=True, exist_ok=True)
-        for name in names:
+        for name in (name for name in names if not name.startswith(COMPILED)):
             # Two wheels may bring the same file of a shared package; the later one wins, as with pip.
             (folder / name).unlink(missing_ok=True)
             os.link(Path(place) / name, folder / name)
@@ -327,7 +408,7 @@ def superfluous(service: str, used: set[str], keep: int, root: Path = ROOT) -> l
 
 def leftovers(root: Path = ROOT) -> list[Path]:
     """Return half-made folders of interrupted runs, and unpacked wheels that no release uses any more."""
-    found = [*root.glob("wheels/.new-*"), *root.glob("services/*/releases/.new-*")]
+    found = [*root.glob("wheels/.new-*"), *root.glob("services/*/releases/.new-*"), *root.glob("builds/*")]
     return [*found, *(path for path in root.glob("wheels/[!.]*") if _unused(path))]
 
 

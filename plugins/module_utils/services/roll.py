@@ -25,6 +25,7 @@ POLL_SECONDS = 0.2
 # Longer, because each look costs systemd time in which it could start the instance.
 START_POLL_SECONDS = 0.5
 UP_SECONDS = 30.0
+AFTER_FAILURE_SECONDS = 20.0
 # A process that keeps ending will not get well by waiting.
 MAX_RESTARTS = 4
 
@@ -32,12 +33,17 @@ MAX_RESTARTS = 4
 class RollError(Exception):
     """An instance does not start or stop; the message is for the person who deploys.
 
-    `service`: whose new revision does not start; empty for other reasons.
+    `services`: whose new revisions do not start; none for other reasons.
     """
 
-    def __init__(self, message: str, service: str = "") -> None:
+    def __init__(self, message: str, *services: str) -> None:
         super().__init__(message)
-        self.service = service
+        self.services = services
+
+    @classmethod
+    def of_all(cls, errors: Sequence[RollError]) -> RollError:
+        """Return one error that tells of several."""
+        return cls("\n\n".join(map(str, errors)), *(name for error in errors for name in error.services))
 
 
 @dataclass(frozen=True)
@@ -94,14 +100,20 @@ class Roller:
             of = [plan for plan in plans if plan.service.manager == manager.name]
             manager.enable([target for plan in of for target in plan.targets("enable")])
             manager.start([target for plan in of for target in plan.targets("start")])
+        errors: list[RollError] = []
         for plan in plans:
             manager = self.managers.named(plan.service.manager)
             for number in plan.start:
-                problem = self._wait_healthy(manager, plan.service, number, plan.service.revision)
+                # All were started together, so the others have had their time.
+                seconds = self.times.stable + AFTER_FAILURE_SECONDS if errors else self.times.start
+                problem = self._wait_healthy(manager, plan.service, number, plan.service.revision, seconds)
                 if problem:
                     what, outcome = "does not start", "It was not changed."
                     report = self._report(manager, plan.service, number, what, problem, outcome)
-                    raise RollError(report, plan.service.name)
+                    errors.append(RollError(report, plan.service.name))
+                    break
+        if errors:
+            raise RollError.of_all(errors)
 
     def leave(self, plan: Plan) -> None:
         """Remove instances that an interrupted change of the manager has left."""
@@ -292,7 +304,7 @@ class Roller:
         outcome = self._go_back(service, number, manager, before, origin)
         what = f"does not start with revision {service.revision}" if move else "does not start"
         report = self._report(manager, service, number, what, problem, outcome, log)
-        raise RollError(report, name if move else "")
+        raise RollError(report, name) if move else RollError(report)
 
     def _move(self, before: Manager, after: Manager, target: Target, origin: str | None = None) -> None:
         """Stop an instance under one manager and start it under another, which may be the same."""
@@ -343,9 +355,16 @@ class Roller:
 
     # -- waiting and telling -----------------------------------------------------------------------
 
-    def _wait_healthy(self, manager: Manager, service: Expected, number: int, revision: str | None) -> str:
-        """Wait until an instance is healthy; return its problem after the timeout."""
-        deadline = self.clock.now() + self.times.start
+    def _wait_healthy(
+        self,
+        manager: Manager,
+        service: Expected,
+        number: int,
+        revision: str | None,
+        seconds: float | None = None,
+    ) -> str:
+        """Wait until an instance is healthy; return its problem after `seconds`, by default the time for a start."""
+        deadline = self.clock.now() + min(seconds or self.times.start, self.times.start)
         since, pid, problem = self.clock.now(), 0, "no process"
         while self.clock.now() < deadline:
             instance = manager.instance(service.name, number)

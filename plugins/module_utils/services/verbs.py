@@ -151,7 +151,14 @@ def _restart(roller: Roller, todo: Sequence[Plan]) -> None:
     outdated = [item for item in todo if item.restart]
     if outdated:
         with ThreadPoolExecutor(len(outdated)) as pool:
-            list(pool.map(restart, outdated))
+            errors = [
+                error
+                for future in [pool.submit(restart, item) for item in outdated]
+                if (error := future.exception())
+            ]
+        if errors:
+            known = [error for error in errors if isinstance(error, RollError)]
+            raise RollError.of_all(known) if len(known) == len(errors) else errors[0]
 
 
 def replaced(roller: Roller, services: Sequence[Expected], predict: bool) -> Result:

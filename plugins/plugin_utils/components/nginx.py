@@ -9,6 +9,7 @@ from typing import Any
 
 from ..component import Certificate, Component, Listener, Model, on
 from ..model.catalog import Catalog
+from ..model.file_rules import STATIC, served_volume
 from ..model.interfaces import interface
 from ..model.inventory import Host
 from ..model.names import covers
@@ -16,7 +17,7 @@ from ..model.parameters import check_directives, check_lines
 from ..model.public_names import preview_wildcard
 from ..model.requests import STREAM_SECONDS
 from ..model.service import Service
-from ..model.service_names import main_hostname
+from ..model.service_names import main_hostname, unix_user
 from ..model.service_paths import behind_nginx, is_below, owner
 from ..model.wildcards import check_wildcards
 from ..problems import Report
@@ -25,7 +26,6 @@ from .haproxy import ROUTER_ADDRESS, ROUTER_PORT, checks_edges
 from .vip import virtual_addresses
 
 HTTP_PORT, HTTPS_PORT = 80, 443
-STATIC_FILES = "/static/"  # of the releases of services
 # Until all edges respond to challenges, and between the requests of two edges.
 FIRST_REQUEST_S, NEXT_REQUEST_S = 15, 60
 # Directives that an inventory can't set, and what to do instead.
@@ -44,6 +44,7 @@ def nginx_view(host: Host, model: Model) -> dict[str, Any] | None:
     if not host.has("edge"):
         return None
     services = behind_nginx(model.catalog)
+    public = services.pop(None)
     return {
         "address": host.address,
         "address6": host.address6,
@@ -55,9 +56,15 @@ def nginx_view(host: Host, model: Model) -> dict[str, Any] | None:
         "https_port": HTTPS_PORT,
         "upstream": f"{ROUTER_ADDRESS}:{ROUTER_PORT}",
         "certificate": "edge",
-        "locations": locations(services.pop(None)),
+        "locations": locations(public),
+        "files": files(public),
         "virtual_hosts": [
-            {"name": hostname, "locations": locations(own), **_certificate(hostname, model)}
+            {
+                "name": hostname,
+                "locations": locations(own),
+                "files": files(own),
+                **_certificate(hostname, model),
+            }
             for hostname, own in services.items()
         ]
         + [
@@ -69,6 +76,12 @@ def nginx_view(host: Host, model: Model) -> dict[str, Any] | None:
         "sites": {
             name: interface(service) for name, service in model.catalog.services.items() if service.static
         },
+        "uploads": [
+            {"user": unix_user(name, service), "volume": found[0].source, "folder": found[1]}
+            for name, service in model.catalog.services.items()
+            for folder in service.uploads.values()
+            if (found := served_volume(service, folder))
+        ],
         "longest_silence_s": longest_silence(model.catalog),
         "cdn": _cdn(model),
         "directives": {
@@ -139,6 +152,19 @@ def locations(services: Mapping[str, Service]) -> list[dict[str, Any]]:
     ]
 
 
+def files(services: Mapping[str, Service]) -> list[dict[str, str]]:
+    """Return the paths of one host name at which files are served: of a release (``service``), or of a volume."""
+    static = [
+        {"path": path, "service": name} for name, service in services.items() for path in service.static_files
+    ]
+    return static + [
+        {"path": path, "volume": found[0].source, "folder": found[1]}
+        for service in services.values()
+        for path, folder in service.uploads.items()
+        if (found := served_volume(service, folder))
+    ]
+
+
 def _settings(path: str, match: str, services: Mapping[str, Service]) -> dict[str, Any]:
     name = owner(path, services)
     if name is None:
@@ -148,7 +174,7 @@ def _settings(path: str, match: str, services: Mapping[str, Service]) -> dict[st
     if services[name].static:
         if match.startswith("="):
             return {"cached": None, "redirect": f"{path}/$is_args$args"}
-        has_static = owner(STATIC_FILES, services) == name and is_below(STATIC_FILES, path)
+        has_static = owner(STATIC, services) == name and is_below(STATIC, path)
         return {"cached": None, "site": {"name": name, "has_static": has_static}}
     cached = any(is_below(path, kept) for kept in services[name].cache)
     return {"cached": name if cached else None, "max_bytes": _max_bytes(services[name])}

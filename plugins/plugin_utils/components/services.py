@@ -20,7 +20,8 @@ from ..model.service_links import called_urls, local_services
 from ..model.service_names import (
     REPLACEABLE_NAMES,
     health_host,
-    is_derived,
+    own_environment,
+    unix_user,
 )
 from .haproxy import METRICS_PORT
 from .postgres import lease_view, service_database
@@ -55,7 +56,7 @@ def _view(name: str, host: Host, local: list[str], model: Model) -> dict[str, An
     defaults = {key: value for key, value in provided.items() if key in REPLACEABLE_NAMES}
     return {
         "name": name,
-        "user": f"svc-{name}",
+        "user": unix_user(name, service),
         "unit": name,
         "interface": interface(service),
         "bind": LOOPBACK,
@@ -74,7 +75,7 @@ def _view(name: str, host: Host, local: list[str], model: Model) -> dict[str, An
         "limits": service.limits.model_dump(),
         "logging": service.logging.model_dump(),
         "environment": {key: value for key, value in provided.items() if key not in defaults}
-        | {key: value for key, value in service.environment.items() if not is_derived(key, service)},
+        | own_environment(service),
         "default_environment": defaults,
         "env_files": [absolute(platform.project_dir, path) for path in service.env_file],
         "secrets": [
@@ -89,6 +90,8 @@ def _view(name: str, host: Host, local: list[str], model: Model) -> dict[str, An
         ],
         "volumes": [volume.removesuffix(BACKED_UP) for volume in service.volumes],
         "packages": service.packages,
+        "working_dir": service.working_dir,
+        "writable": [] if service.image else service.writable,
         "jit": service.jit,
         "health": service.health,
         "canary": service.canary.model_dump() if service.canary else None,

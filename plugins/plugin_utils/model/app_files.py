@@ -11,8 +11,16 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 from ..problems import Report, shown
-from ..releases.layout import is_python_project, runs_on_node
+from ..releases.layout import (
+    BY_IMAGE,
+    NODE_LOCKS,
+    OTHER_LOCKS,
+    PNPM_WORKSPACE,
+    is_python_project,
+    runs_on_node,
+)
 from ..releases.locking import LOCK_NAME, lock_command, lock_file
+from ..releases.texts import decoded
 from .project_files import ProjectFiles
 from .service import PYTHON, Service
 
@@ -42,11 +50,11 @@ class AppFolder:
     def read(self, name: str) -> str | None:
         """Return the text of a file in the folder, or None."""
         text = self.files.text(posixpath.join(self.path, name))
-        return text and text.removeprefix("\ufeff")
+        return text and decoded(text.encode("utf-8", "surrogateescape"))
 
-    def lock_command(self, *further: str) -> str:
-        """Return the command that locks its packages, and further ones."""
-        return lock_command(self.path, self.names, self.read, PYTHON, further)
+    def lock_command(self) -> str:
+        """Return the command that locks its packages."""
+        return lock_command(self.path, self.names, self.read, self.service.python or PYTHON)
 
 
 def check_app_folder(app: AppFolder, report: Report) -> None:
@@ -54,17 +62,16 @@ def check_app_folder(app: AppFolder, report: Report) -> None:
     service = app.service
     if not app.names:
         _check_program(app, report)
-    elif runs_on_node(app.names, service.jit):
+    elif runs_on_node(app.names, service.jit, service.python, service.node):
         _check_node(app, report)
     elif not is_python_project(app.names):
         report.refuse(app.where, f"{shown(service.app)} has no project", KINDS)
     elif (lock := lock_file(app.names, app.read)) not in app.names:
-        server = ["gunicorn"] if service.serves_wsgi and not _asgi_target(app) else []
         simple = "" if "pyproject.toml" in app.names else "; it needs no pyproject.toml"
         report.refuse(
             app.where,
             f"{shown(service.app)} has no {LOCK_NAME}, which names the exact versions of its packages",
-            f"run  {app.lock_command(*server)}{simple}",
+            f"run  {app.lock_command()}{simple}",
         )
     elif service.serves_wsgi:
         _check_server(app, app.read(lock), report)
@@ -81,13 +88,18 @@ def _check_program(app: AppFolder, report: Report) -> None:
 
 def _check_node(app: AppFolder, report: Report) -> None:
     name = shown(app.service.app)
-    if "package-lock.json" not in app.names:
+    if not NODE_LOCKS.keys() & set(app.names):
         root = _workspace(app)
         what = f"{name} has no package-lock.json"
-        if root:
+        if other := next((lock for lock in OTHER_LOCKS if lock in app.names), None):
+            what = (
+                f"{name} is locked with {OTHER_LOCKS[other]} ({other}), and only npm and pnpm are supported"
+            )
+            report.refuse(app.where, what, BY_IMAGE)
+        elif root:
             member = posixpath.relpath(app.path, root)
             how = f"name {root} in `app:`, and start it with a command such as [/usr/bin/node, {member}/server.js]"
-            report.refuse(app.where, f"{what}, because it belongs to the npm workspace {root}", how)
+            report.refuse(app.where, f"{what}, because it belongs to the workspace {root}", how)
         else:
             report.refuse(app.where, what, f"run  npm install --package-lock-only --prefix {app.path}")
     if not app.service.jit:
@@ -98,21 +110,23 @@ def _check_node(app: AppFolder, report: Report) -> None:
 
 
 def _workspace(app: AppFolder) -> str:
-    """Return the folder above that has the lock of an npm workspace, or an empty text."""
+    """Return the folder above that has the lock of a workspace, or an empty text."""
     above = posixpath.dirname(app.path)
     while above != posixpath.dirname(above):
         try:
             package = json.loads(app.files.text(f"{above}/package.json") or "{}")
         except ValueError:
             package = {}
-        if isinstance(package, dict) and package.get("workspaces"):
+        if (isinstance(package, dict) and package.get("workspaces")) or app.files.exists(
+            f"{above}/{PNPM_WORKSPACE}"
+        ):
             return above
         above = posixpath.dirname(above)
     return ""
 
 
 def _check_server(app: AppFolder, lock: str | None, report: Report) -> None:
-    """Refuse an application that gunicorn can't serve: it is missing, or the application is ASGI."""
+    """Refuse an application that gunicorn can't serve, because it is one for ASGI."""
     if lock is None:
         return
     has_gunicorn = re.search(PINNED.format("gunicorn"), lock)
@@ -125,13 +139,6 @@ def _check_server(app: AppFolder, lock: str | None, report: Report) -> None:
             f'write  command: [uvicorn, "{target}", --port, "${{PORT}}", --timeout-keep-alive, "90", '
             '--timeout-graceful-shutdown, "25"]  instead of `wsgi`'
             + ("" if re.search(PINNED.format("uvicorn"), lock) else ", and add uvicorn to its packages"),
-        )
-    elif not has_gunicorn:
-        report.refuse(
-            app.where,
-            f"{LOCK_NAME} does not have gunicorn, which services with a port need",
-            f"add gunicorn to the app's dependencies and run  {app.lock_command('gunicorn')}  or give the service "
-            "a command",
         )
 
 

@@ -94,18 +94,31 @@ def _wsgi(value: str) -> str:
     return value
 
 
+def inner_path(value: str) -> str:
+    """Accept a path in the folder of an app, and return it without `./` and a slash at its end."""
+    path = value.removeprefix("./").removesuffix("/")
+    if not all(re.fullmatch(r"[\w.@+-]+", part) and part.strip(".") for part in path.split("/")):
+        raise wrong(
+            f"{value!r} is not a path in the app's folder",
+            "write it from there, without .. and spaces: data/media",
+        )
+    return path
+
+
 def _volume(value: str) -> str:
     source, _, rest = value.partition(":")
     target, _, mode = rest.partition(":")
     mode, _, option = mode.partition(",")
-    sound = option in {"", "backup"} and all(
-        path.startswith("/") and ".." not in path.split("/") for path in (source, target)
-    )
+    sound = option in {"", "backup"} and source.startswith("/") and target not in ("", "ro", "rw")
+    sound = sound and all(".." not in path.split("/") for path in (source, target))
     if not sound or mode not in {"", "ro", "rw"} or re.search(r"[\s%\\\"']", value):
         raise wrong(
             f"{value!r} is not a volume",
-            'write "/host/path:/path", absolute and without spaces, with ":ro", ":rw" or ":rw,backup" after it',
+            'write "/host/path:/path", or "/host/path:media" for a folder of the app, without spaces, with ":ro", '
+            '":rw" or ":rw,backup" after it',
         )
+    if not target.startswith("/"):
+        target = inner_path(target)
     if target == "/" or any(target == base or target.startswith(base + "/") for base in RESERVED_TARGETS):
         raise wrong(
             f"{value!r} hides {target}, which the host needs", "choose another target, as in /srv/name"

@@ -9,13 +9,12 @@ PROTECTED = "remove it: each service has a user of its own, no capabilities and 
 LIMITS = "write limits, as in {memory: 256M, cpu: 50%, tasks: 64}"
 NAMES = "remove it: the entry's name is that of the service"
 CALLS = "remove it, and list the services that this one calls in calls"
-APP = "write app, as in app: apps/web"
+BUILD = "write app, as in app: apps/web: the folder with the project; or write image, for its Dockerfile"
 
 FIXES = {
-    "build": f"{APP}: the folder with the project; or write image, for its Dockerfile",
     "cap_add": PRIVILEGES,
     "cap_drop": PROTECTED,
-    "configs": "write volumes, or add the files to the app",
+    "configs": "write files, as in {config.py: settings/config.py}, or volumes",
     "container_name": NAMES,
     "cpus": LIMITS,
     "deploy": f"write instances, the number on each host; for its resources, {LIMITS}",
@@ -39,8 +38,7 @@ FIXES = {
     "security_opt": PROTECTED,
     "stdin_open": "remove it",
     "stop_grace_period": "remove it: running requests have 30 s, then the process another 30 s",
-    "tmpfs": "remove it: each service has a private /tmp; in an image, write writable",
+    "tmpfs": "remove it: each service has a private /tmp; for other folders, write writable",
     "tty": "remove it",
     "user": PROTECTED,
-    "working_dir": "remove it: processes start in the folder of the release",
 }

@@ -23,7 +23,8 @@ Entries = Mapping[str, Any]
 KEPT = frozenset(
     {
         *("app", "broker", "cache", "command", "entrypoint", "health", "hosts", "image", "ingress", "jit"),
-        *("limits", "logging"),
+        *("build", "limits", "logging", "node", "package", "python", "same_user", "static_files", "uploads"),
+        *("files", "working_dir"),
         *("manager", "packages", "requests", "restart", "routes", "run_on", "static", "strip_prefix"),
         *("threads", "valkey", "writable", "wsgi"),
     }

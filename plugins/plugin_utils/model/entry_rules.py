@@ -19,8 +19,9 @@ from .site_rules import check_site
 # Keys that need a port.
 OF_SERVING = (
     *("cache", "canary", "health", "hostnames", "ingress", "redirect_from"),
-    *("requests", "routes", "strip_prefix", "wsgi"),
+    *("requests", "routes", "static_files", "strip_prefix", "uploads", "wsgi"),
 )
+OF_RELEASES = ("build", "files", "node", "package", "python")
 VALKEYS_OWN_USER = "default"
 OF_TIMERS = ("missed", "timeout")
 
@@ -77,6 +78,12 @@ def _check_part(service: Service, written: Mapping[str, Any], where: Where, repo
             f"can't be combined with part_of: a part runs the release of {service.part_of}",
             f"remove {key}; another app is a service of its own",
         )
+    for key in sorted(written.keys() & set(OF_RELEASES)):
+        report.refuse(
+            where(key),
+            f"can't be combined with part_of: a part runs the release of {service.part_of}",
+            f"move it to {service.part_of}",
+        )
     for key in ("port", *OF_SERVING, "static", "threads"):
         if written.get(key):
             report.refuse(
@@ -110,6 +117,8 @@ def _check_service(name: str, service: Service, where: Where, report: Report) ->
             f"{shown(default_database(name))} belongs to Postgres or the platform",
             "give the database a name",
         )
+    if service.same_user is not None:
+        report.refuse(where("same_user"), "is for parts", "move it to the part that shares the volumes")
     if service.port is None and service.command is None and service.image is None:
         report.refuse(
             where(), "has neither port nor command", "a web service needs a port, a worker a command"

@@ -14,7 +14,7 @@ from .environments import fixed
 from .project_files import ProjectFiles, absolute
 from .references import BARE, DOLLARS, expand_braced, referenced_names
 from .service import Service
-from .service_names import PLATFORM_SETS, PYTHON_FLAGS, derived_names, is_derived
+from .service_names import PLATFORM_SETS, PYTHON_FLAGS, derived_names, is_derived, replaceable_names
 
 # Not those that belong to letters or emoji.
 INVISIBLE = "\u00a0\u00ad\u200b\u200e\u202f\u2060\ufeff"
@@ -31,7 +31,7 @@ def check_values(
     # The values of the platform are not known here; only their names matter.
     own = {key: text for key, text in service.environment.items() if not is_derived(key, service)}
     own |= dict.fromkeys(derived_names(service), "")
-    defaults = dict.fromkeys(_replaceable(service), "")
+    defaults = dict.fromkeys(replaceable_names(service), "")
     first, asked = fixed(own, service.port), set[str]()
 
     def lookup(variable: str) -> str | None:
@@ -77,16 +77,6 @@ def _check_command(name: str, service: Service, catalog: Catalog, report: Report
                 f"{catalog.where(name, 'command', number)}: only ${{PORT}} and ${{INSTANCE}} are replaced here, and "
                 "the program gets others as they are written. Next: write the value, or let the program read it"
             )
-
-
-def _replaceable(service: Service) -> list[str]:
-    present = {
-        "BROKER_URL": service.broker,
-        "CACHE_URL": service.valkey,
-        "DATABASE_READ_URL": service.database and service.database.local_port,
-        "DATABASE_URL": service.database,
-    }
-    return [name for name, value in present.items() if value]
 
 
 def _check_dotenv(

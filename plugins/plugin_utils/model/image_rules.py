@@ -10,13 +10,19 @@ from typing import Any
 
 from ..problems import Report, Where, did_you_mean, shown
 from .project_files import ProjectFiles, absolute
-from .service import Service, source_kind
+from .service import Service, mounts, source_kind
 
-ONLY_IMAGES = ("entrypoint", "writable")
 # Keys that are about other kinds of apps.
 IMPOSSIBLE = {
     "app": "remove one of them: an image has the whole app",
+    "build": "run the commands in the Dockerfile",
+    "files": "write volumes, or add the files to the image",
+    "node": "remove it: the image has its own",
+    "package": "remove it: the image has the whole app",
     "packages": "install them in the image",
+    "python": "remove it: the image has its own",
+    "static_files": "remove it: the image's own server gets all requests",
+    "working_dir": "set WORKDIR in the Dockerfile",
     "publishes": "publish to a virtual host of its own, with broker: own",
     "static": "remove static, or name the folder of the site in `app`",
     "threads": "remove it: the image's own server decides",
@@ -45,6 +51,7 @@ def check_image(service: Service, written: Mapping[str, Any], where: Where, repo
     for key, fix in IMPOSSIBLE.items():
         if written.get(key):
             report.refuse(where(key), "isn't possible with image", fix)
+    _check_folders(service, where, report)
     if service.manager == "supervisord":
         report.refuse(
             where("manager"), "supervisord isn't possible with image", "remove it: systemd runs images"
@@ -69,17 +76,30 @@ def check_image(service: Service, written: Mapping[str, Any], where: Where, repo
         )
 
 
+def _check_folders(service: Service, where: Where, report: Report) -> None:
+    folders = {"volumes": [one.target for one in mounts(service)], "writable": service.writable}
+    for key, paths in folders.items():
+        for number, path in enumerate(paths):
+            if not path.startswith("/"):
+                what = f"{shown(path)} is not a folder of the image"
+                report.refuse(where(key, number), what, "write an absolute path")
+
+
 def _check_others(service: Service, written: Mapping[str, Any], where: Where, report: Report) -> None:
-    for key in ONLY_IMAGES:
-        if written.get(key):
-            report.refuse(where(key), "is possible only with image", f"remove {key}")
-    for path, words in _commands(service):
-        if "/" in words[0] and not words[0].startswith("/"):
-            fix = "write a console script's name or an absolute path"
+    if written.get("entrypoint"):
+        report.refuse(where("entrypoint"), "is possible only with image", "remove entrypoint")
+    for number, folder in enumerate(service.writable):
+        if folder.startswith("/"):
+            fix = "write a folder of the app, as in logs; or remove writable"
+            report.refuse(where("writable", number), f"{shown(folder)} is possible only with image", fix)
+    for path, words in commands(service):
+        if "/" in words[0] and not words[0].startswith("/") and not words[0].endswith(".py"):
+            fix = "write a console script's name or an absolute path; for a script, as in [sh, bin/start]"
             report.refuse(where(*path), f"{words[0]!r} is a relative path", fix)
 
 
-def _commands(service: Service) -> Iterator[tuple[tuple[str, ...], list[str]]]:
+def commands(service: Service) -> Iterator[tuple[tuple[str, ...], list[str]]]:
+    """Return the commands of an entry's processes, each with its key."""
     if service.command:
         yield ("command",), service.command
     for key in ("migrate", "init_command"):

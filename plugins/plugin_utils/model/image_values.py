@@ -10,6 +10,7 @@ from typing import Annotated, Any
 
 from pydantic import AfterValidator
 
+from .catalog_values import inner_path
 from .schema import wrong
 
 # Folders that the sandbox mounts, or that have files of the host.
@@ -17,6 +18,8 @@ MOUNTED = ("/", "/dev", "/etc", "/opt/tandem", "/proc", "/run", "/sys", "/usr")
 
 
 def _inner_folder(value: str) -> str:
+    if not value.startswith("/"):
+        return inner_path(value)
     if not re.fullmatch(r"/[^\s:%\\\"']*", value) or ".." in value.split("/"):
         raise wrong(f"{value!r} is not a folder of the image", "write an absolute path without spaces")
     value = value.rstrip("/") or "/"

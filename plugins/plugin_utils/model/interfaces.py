@@ -7,15 +7,17 @@ from __future__ import annotations
 import hashlib
 
 from .service import Service, backed_up
+from .service_names import has_same_user
 
 # Keys of an entry that only configure its own processes. Every other key also configures other components.
 OWN_KEYS = frozenset(
     {"app", "canary", "manager", "restart", "limits", "logging", "wsgi", "command", "missed", "timeout"}
     | {"environment", "env_file", "secrets", "volumes", "packages", "jit", "copy_of", "depends_on"}
     | {"image", "entrypoint", "writable"}
+    | {"build", "files", "node", "package", "python", "same_user", "working_dir"}
 )
 # Keys that services of earlier releases did not have: without a value they change nothing.
-LATER_KEYS = frozenset({"connects", "networks"})
+LATER_KEYS = frozenset({"connects", "networks", "static_files", "uploads"})
 
 
 def interface(service: Service) -> str:
@@ -25,4 +27,7 @@ def interface(service: Service) -> str:
     """
     unset = {key for key in LATER_KEYS if not getattr(service, key)}
     others = service.model_dump_json(exclude={*OWN_KEYS, *unset}) + "".join(backed_up(service))
+    # The firewall has rules for each Unix user, and the edges know the folders of uploads.
+    others += "build" * bool(service.build and service.build.network) + "user" * has_same_user(service)
+    others += "".join(service.volumes if service.uploads else ())
     return hashlib.sha256(others.encode()).hexdigest()[:12]

@@ -16,7 +16,8 @@ from .names import RELAY_SUFFIX
 # Keys whose value is the parent's unless the part has its own.
 INHERITED = (
     *("app", "broker", "bucket", "calls", "connects", "entrypoint", "env_file", "hosts", "image", "jit"),
-    *("limits", "logging", "packages", "publishes", "secrets", "valkey", "volumes", "writable"),
+    *("limits", "logging", "node", "packages", "publishes", "python", "secrets", "valkey", "volumes"),
+    *("working_dir", "writable"),
 )
 FROM_PARENT = frozenset({*INHERITED, "database", "environment"})  # the last two are merged
 OF_PARENT_ONLY = (
@@ -27,7 +28,9 @@ OF_PARENT_ONLY = (
     "name",
 )  # keys of the database that a part can't set
 # Of other packages, so they have no command `relay`.
-TOOLS = frozenset({"alembic", "daphne", "gunicorn", "hypercorn", "uvicorn"})
+TOOLS = frozenset(
+    {"alembic", "daphne", "gunicorn", "hypercorn", "manage.py", "node", "python", "sh", "uvicorn"}
+)
 RELAY_POOL = 2  # one connection reads and marks, one holds the lock that makes this relay the active one
 
 Entries = Mapping[str, Any]

@@ -10,6 +10,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator
 
+from .database_references import REFERENCE as OF_DATABASE
 from .secret_references import REFERENCE
 
 # Returns a variable's value; None if it is not set.
@@ -81,7 +82,7 @@ def _end(text: str, brace: int) -> int:
 def _replaced(reference: str, lookup: Lookup, unset: Unset, expand_word: Expand) -> str:
     match = BRACED.fullmatch(reference)
     if match is None:
-        if not REFERENCE.fullmatch(reference):
+        if not REFERENCE.fullmatch(reference) and not OF_DATABASE.fullmatch(reference):
             unset(reference)
         return reference
     name, operator, word = match.groups()

@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 import re
-from typing import Annotated, Any, Literal
+from typing import Annotated, Any, Literal, NamedTuple
 
 from pydantic import BeforeValidator, Field, field_validator
 
+from ..releases.target import Target
 from . import names, schedules
 from .autoscaling import MOST_INSTANCES, Autoscale
 from .catalog_values import (
@@ -36,10 +37,19 @@ from .events import Consumes, Event
 from .extensions import Extension
 from .image_values import InnerFolder
 from .networks import Connects, Networks
+from .release_values import (
+    Build,
+    InnerPath,
+    NodeVersion,
+    PublicFolder,
+    PythonVersion,
+    ServedFolder,
+    not_of_compose,
+)
 from .requests import Requests
 from .schema import Strict, wrong
 
-PYTHON = "3.13"  # Debian 13's; releases are built for it
+PYTHON = Target.python  # Debian 13's
 DEFAULT_THREADS = 8
 
 
@@ -189,6 +199,47 @@ class Service(Strict):
             examples=["app: apps/users"],
         ),
     ]
+    python: Annotated[
+        PythonVersion | None,
+        Field(
+            description='The version of Python, as in `"3.14"`; see [Runtimes](builds.md#runtimes).',
+            json_schema_extra={"x-default": "Debian's"},
+        ),
+    ] = None
+    node: Annotated[
+        NodeVersion | None,
+        Field(
+            description="The major version of Node.js, as in `24`. With `python`: the build commands get it, and the "
+            "packages of the app's `package.json`.",
+            json_schema_extra={"x-default": "Debian's"},
+        ),
+    ] = None
+    package: Annotated[
+        bool | None,
+        Field(
+            description="`false`: the release has the whole folder of a Python project. `true`: only the package that "
+            "its build backend makes.",
+            json_schema_extra={"x-default": "by its `pyproject.toml`"},
+        ),
+    ] = None
+    working_dir: Annotated[
+        InnerPath | None,
+        Field(description="The folder of the app in which commands start and Python's imports begin."),
+    ] = None
+    files: Annotated[
+        dict[InnerPath, ProjectPath],
+        Field(
+            default_factory=dict,
+            description="Files of the inventory's folder that each release gets, by their path in the app: "
+            "`{shop/local.py: settings/shop.py}`. All services of a host can read them, so they take secrets from "
+            "variables.",
+        ),
+    ]
+    build: Annotated[
+        Build | None,
+        BeforeValidator(not_of_compose),
+        Field(description="What runs once for each release, on a host; see [Builds](builds.md)."),
+    ] = None
     hosts: Annotated[
         str,
         Field(
@@ -254,7 +305,8 @@ class Service(Strict):
         Command | None,
         Field(
             description="Instead of `wsgi`, and for workers: a list that starts with a console script or program of "
-            "the app, or an absolute path. `${PORT}` and `${INSTANCE}` stand for the port and the number of the "
+            "the app, with `python`, `node`, `sh`, a file such as `manage.py`, or an absolute path. "
+            "`${PORT}` and `${INSTANCE}` stand for the port and the number of the "
             "instance."
         ),
     ] = None
@@ -277,8 +329,8 @@ class Service(Strict):
         list[InnerFolder],
         Field(
             default_factory=list,
-            description="Folders of the image in which the program writes, as in `[/app/tmp]`. They are empty at each "
-            "start; for data, use `volumes`.",
+            description="Folders in which the program writes: of an image, as in `[/app/tmp]`, or of an app, as in "
+            "`[logs]`. They are empty at each start; for data, use `volumes`.",
         ),
     ]
     part_of: Annotated[
@@ -353,8 +405,24 @@ class Service(Strict):
             default_factory=list,
             description="Path prefixes on the edges. `/users/`: all paths below it. `/cart`: this path and all paths "
             "below it. The longest match wins; two services of one ingress and host name can't have the same path. "
-            "`/static/` is reserved for [static files](services.md#static-files). `internal`, `health` and `metrics` "
+            "`/static/` is for [static files](services.md#static-files). `internal`, `health` and `metrics` "
             "directly below a route are not public, and no route can contain them.",
+        ),
+    ]
+    static_files: Annotated[
+        dict[PublicFolder, InnerPath],
+        Field(
+            default_factory=dict,
+            description="Folders of the release that the edges serve, by path: `{/static/: staticfiles}`; see [Static "
+            "files](services.md#static-files).",
+        ),
+    ]
+    uploads: Annotated[
+        dict[PublicFolder, ServedFolder],
+        Field(
+            default_factory=dict,
+            description="Folders of volumes that the edges serve to everybody, by path: `{/media/: media}`; see "
+            "[Uploads](services.md#uploads).",
         ),
     ]
     hostnames: Annotated[
@@ -456,7 +524,7 @@ class Service(Strict):
             default_factory=dict,
             description="Variables, passed as they are written. They take precedence over `env_file`. "
             "`${secret:NAME}` stands for a secret of the service, as in `API_KEY: ${secret:api_key}`; in a URL it is "
-            "percent-encoded.",
+            "percent-encoded. For `${database:host}` and others, see [Database](#database).",
         ),
     ]
     env_file: Annotated[
@@ -479,10 +547,19 @@ class Service(Strict):
         list[Volume],
         Field(
             default_factory=list,
-            description="`/host/path:/path:ro` or `:rw` (default). Targets that would hide system files are "
-            "rejected. With `:rw,backup`, the folder is [backed up](backups.md#volumes) every day.",
+            description="`/host/path:/path:ro` or `:rw` (default). A target such as `media` is in the app's folder. "
+            "Targets that would hide system files are rejected. With `:rw,backup`, the folder is "
+            "[backed up](backups.md#volumes) every day.",
         ),
     ]
+    same_user: Annotated[
+        bool | None,
+        Field(
+            description="`true`: a part runs as the Unix user of its service, so that both can use the files of their "
+            "volumes. Each of them may then connect to all that the other may.",
+            json_schema_extra={"x-default": "`true` with a writable volume in the app's folder"},
+        ),
+    ] = None
     packages: Annotated[
         list[Package],
         Field(
@@ -536,6 +613,25 @@ class Service(Strict):
         return self.has_events or self.broker is not None
 
 
+class Mount(NamedTuple):
+    """A volume: the folder of the host, where the service sees it, and whether it may write there."""
+
+    source: str
+    target: str
+    is_writable: bool
+
+    @property
+    def is_in_app(self) -> bool:
+        """Whether the target is in the app's folder."""
+        return not self.target.startswith("/")
+
+
+def mounts(service: Service) -> list[Mount]:
+    """Return the volumes of an entry."""
+    parts = (volume.split(":") for volume in service.volumes)
+    return [Mount(source, target, not mode.startswith("ro")) for source, target, mode in parts]
+
+
 def backed_up(service: Service) -> list[str]:
     """Return the folders of a service's volumes that are backed up."""
     return [volume.partition(":")[0] for volume in service.volumes if volume.endswith(BACKED_UP)]
@@ -558,6 +654,8 @@ def completed(name: str, service: Service) -> Service:
         changes["threads"] = service.threads or DEFAULT_THREADS
     if service.image is not None and "jit" not in service.model_fields_set:
         changes["jit"] = True  # an image can have any language
+    if service.node and not service.python and "jit" not in service.model_fields_set:
+        changes["jit"] = True
     if service.port is not None:
         changes["health"] = service.health or DEFAULT_HEALTH
     if service.routes:

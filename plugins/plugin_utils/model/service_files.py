@@ -24,6 +24,8 @@ def check_files(catalog: Catalog, project_dir: str, files: ProjectFiles, report:
         for number, path in enumerate(service.env_file):
             _is_there(catalog.where(name, "env_file", number), path, project_dir, files, report)
         check_values(name, service, catalog, project_dir, files, report)
+        for target, path in service.files.items():
+            _check_added(catalog.where(name, "files", target), path, project_dir, files, report)
         _check_init(name, service, catalog, project_dir, files, report)
 
 
@@ -41,7 +43,7 @@ def _check_app(
         return
     if kind == "requirement":
         if service.app != STAND_INS["app"]:
-            _check_lock(where, service.app, project_dir, files, report)
+            _check_lock(where, service, project_dir, files, report)
         return
     if not _is_there(where, service.app, project_dir, files, report) or kind == "wheel":
         return
@@ -50,11 +52,18 @@ def _check_app(
     check_app_folder(AppFolder(where, service, folder, names, files), report)
 
 
-def _check_lock(where: str, app: str, project_dir: str, files: ProjectFiles, report: Report) -> None:
+def _check_lock(where: str, service: Service, project_dir: str, files: ProjectFiles, report: Report) -> None:
     """Refuse a requirement without a lock."""
+    app = service.app
     if not files.exists(absolute(project_dir, f"{app}.lock")):
-        how = MAKE_LOCK.format(python=PYTHON, source="-", lock=f"'{app}.lock'")
+        how = MAKE_LOCK.format(python=service.python or PYTHON, source="-", lock=f"'{app}.lock'")
         report.refuse(where, f"{shown(app)} has no lock ({app}.lock)", f"lock it: echo '{app}' | {how}")
+
+
+def _check_added(where: str, path: str, project_dir: str, files: ProjectFiles, report: Report) -> None:
+    """Refuse a file for releases that is none."""
+    if _is_there(where, path, project_dir, files, report) and files.names(absolute(project_dir, path)):
+        report.refuse(where, f"{shown(path)} is a folder", "name each of its files")
 
 
 def _check_init(

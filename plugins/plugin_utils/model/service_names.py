@@ -7,12 +7,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from .names import WILDCARD, example
-from .service import Service
+from .service import Service, mounts
 
 PLATFORM_COMPONENTS = frozenset({"postgres", "rabbitmq"})  # what depends_on may name beside services
 
 # Variables that the platform sets for every service; a service's own environment must not contradict it.
 COMMON_NAMES = frozenset({"SERVICE_NAME", "HOST_NAME", "SITE", "PLATFORM"})
+# Programs take it for their public name, so `environment` can replace it. An env file of a developer's machine can't.
+HOST_NAME = "HOST_NAME"
 DATABASE_NAMES = frozenset({"DATABASE_DSN", "DATABASE_READ_DSN", "DATABASE_POOL"})
 # A service may replace these, if it needs another form.
 REPLACEABLE_NAMES = frozenset(
@@ -58,6 +60,23 @@ PYTHON_FLAGS = frozenset(
 def url_name(service: str) -> str:
     """Return the variable with a called service's URL: ``order-processing`` gives ORDER_PROCESSING_URL."""
     return service.upper().replace("-", "_") + "_URL"
+
+
+def has_same_user(service: Service) -> bool:
+    """Return whether an entry is a part that runs as the Unix user of its service."""
+    if service.same_user is None:
+        return bool(service.part_of) and any(one.is_in_app and one.is_writable for one in mounts(service))
+    return bool(service.part_of) and service.same_user
+
+
+def unix_user(name: str, service: Service) -> str:
+    """Return the Unix user of an entry's processes."""
+    return f"svc-{service.part_of if has_same_user(service) else name}"
+
+
+def build_user(name: str) -> str:
+    """Return the Unix user of a service's builds."""
+    return f"svc-{name}-build"
 
 
 def owner_role(database: str) -> str:
@@ -150,6 +169,26 @@ def derived_names(service: Service) -> set[str]:
     if service.valkey:
         found |= VALKEY_NAMES
     return found | {url_name(called) for called in service.calls}
+
+
+def replaceable_names(service: Service) -> list[str]:
+    """Return the addresses that the platform gives a service, and that it may replace."""
+    present = {
+        "BROKER_URL": service.broker,
+        "CACHE_URL": service.valkey,
+        "DATABASE_READ_URL": service.database and service.database.local_port,
+        "DATABASE_URL": service.database,
+    }
+    return [name for name, value in present.items() if value]
+
+
+def own_environment(service: Service) -> dict[str, str]:
+    """Return the variables of an entry that have an effect."""
+    return {
+        name: value
+        for name, value in service.environment.items()
+        if name == HOST_NAME or not is_derived(name, service)
+    }
 
 
 def is_derived(variable: str, service: Service) -> bool:

@@ -9,13 +9,15 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
 from ..problems import Report, did_you_mean, listing, shown
+from . import database_references
 from .catalog import Catalog
 from .catalog_values import HIGHEST_PORT
+from .file_rules import check_file_paths, check_volumes
 from .inventory import Inventory
 from .secret_references import referenced
 from .service import Service
 from .service_links import check_links
-from .service_names import PLATFORM_SETS, PYTHON_FLAGS, credentials, is_derived
+from .service_names import HOST_NAME, PLATFORM_SETS, PYTHON_FLAGS, credentials, is_derived
 from .service_paths import behind_nginx, claimed, hostnames, is_below, owner
 
 
@@ -38,6 +40,8 @@ def check_services(catalog: Catalog, inventory: Inventory, reserved: Reserved, r
     check_hostnames(catalog, reserved.hostnames, report)
     check_routes(catalog, report)
     check_cache(catalog, report)
+    check_file_paths(catalog, inventory, report)
+    check_volumes(catalog, inventory, report)
     check_placement(catalog, inventory, report)
     check_ingress(catalog, inventory, report)
     check_links(catalog, report)
@@ -254,6 +258,22 @@ def check_environment(catalog: Catalog, report: Report) -> None:
                     f"refers to the secret {secret!r}, which the service does not get",
                     f"add it to the service's secrets, or write one of: {', '.join(sorted(known)) or 'none'}",
                 )
-        for variable in sorted(service.environment.keys() - PYTHON_FLAGS):
+            _check_database_references(catalog.where(name, "environment", variable), value, service, report)
+        for variable in sorted(service.environment.keys() - PYTHON_FLAGS - {HOST_NAME}):
             if is_derived(variable, service):
                 report.warn(f"{catalog.where(name, 'environment', variable)}: {PLATFORM_SETS}")
+
+
+def _check_database_references(where: str, value: str, service: Service, report: Report) -> None:
+    for part in database_references.REFERENCE.findall(value):
+        if part not in database_references.PARTS:
+            fix = did_you_mean(
+                part, database_references.PARTS, f"write one of {listing(database_references.PARTS)}"
+            )
+            report.refuse(where, f"refers to {shown(part)} of the database, which is not known", fix)
+        elif not (service.database and service.database.local_port):
+            report.refuse(
+                where,
+                "refers to the database, which has no single address",
+                "add  database: {local_port: true}",
+            )

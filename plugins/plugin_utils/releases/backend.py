@@ -11,6 +11,7 @@ import platform
 import shlex
 import sys
 import tomllib
+from collections.abc import Iterable
 from pathlib import Path
 
 from packaging.requirements import InvalidRequirement, Requirement
@@ -19,7 +20,7 @@ from packaging.utils import canonicalize_name
 from .layout import BUILD_LOCK
 from .lock import Lock, parse_lock
 from .sources import SourceError
-from .target import Target
+from .target import Target, without_marker
 from .texts import read_text
 
 COMMON = Path(__file__).with_name(BUILD_LOCK)
@@ -43,22 +44,39 @@ def build_lock(folder: Path) -> Lock:
     settings = tomllib.loads(read_text(file))
     wanted = settings.get("build-system", {}).get("requires", DEFAULT)
     try:
-        lacking = [text for text in wanted if not _has(lock, Requirement(text))]
+        missing = lacking(lock, wanted, CONTROLLER)
     except InvalidRequirement as error:
         raise SourceError(f"{file}: build-system.requires: {error}") from None
-    if lacking:
+    if missing:
         requirements = " ".join(f"'{text}'" for text in wanted)
         raise SourceError(
-            f"{file}: build-system.requires has {', '.join(lacking)}, which {own if used is own else 'the platform'} "
+            f"{file}: build-system.requires has {', '.join(missing)}, which {own if used is own else 'the platform'} "
             f"does not lock (locked: {', '.join(pin.requirement for pin in lock.pins)}). "
             f"Next: {MAKE_LOCK.format(requirements=requirements, folder=shlex.quote(str(folder)))}"
         )
     return lock
 
 
+def common_lock(target: Target) -> Lock:
+    """Return the common build backends, for a Python."""
+    return parse_lock(COMMON.read_text(encoding="utf-8"), target, COMMON.parent)
+
+
+def needed(wanted: Iterable[str], target: Target) -> list[str]:
+    """Return the requirements that apply to a Python, without their markers. Raises `InvalidRequirement`."""
+    return [without_marker(one) for one in map(Requirement, wanted) if target.applies(one.marker)]
+
+
+def lacking(lock: Lock, wanted: Iterable[str], target: Target) -> list[str]:
+    """Return the requirements of a build that a lock does not fulfil. Raises `InvalidRequirement`."""
+    return [
+        text
+        for text in wanted
+        if target.applies(Requirement(text).marker) and not _has(lock, Requirement(text))
+    ]
+
+
 def _has(lock: Lock, wanted: Requirement) -> bool:
-    if not CONTROLLER.applies(wanted.marker):
-        return True
     versions = [
         pin.requirement.partition("==")[2] for pin in lock.pins if pin.name == canonicalize_name(wanted.name)
     ]

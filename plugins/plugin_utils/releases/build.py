@@ -22,28 +22,47 @@ from threading import Lock as Mutex
 from typing import Any, TypeVar
 
 from packaging.requirements import Requirement
+from packaging.specifiers import InvalidSpecifier
 
-from . import assets, dockerfiles, folder_wheel, git, images, left_out, not_fetched, npm, pip, programs, sites
+from ...module_utils.services import builds
+from . import (
+    asked,
+    assets,
+    descriptions,
+    dockerfiles,
+    folder_wheel,
+    git,
+    images,
+    left_out,
+    not_fetched,
+    npm,
+    pip,
+    programs,
+    runtimes,
+    sites,
+    static_files,
+)
 from .backend import build_lock
 from .boundary import Boundary, BoundaryError
 from .cache import Cache
+from .dependencies import Dependencies, debian_packages, is_unused_server
+from .descriptions import Content
 from .files import links_out
-from .inputs import App, Inputs, make_lock, read_inputs, read_lock
-from .lock import Commit, Lock, LockError, Pin
+from .inputs import App, Inputs, make_lock, read_inputs, read_lock, reader
+from .lock import Commit, Lock, LockError
 from .sandbox import Sandbox, SandboxError
 from .sources import Project, SourceError, copy_files, read_project
-from .target import Target
 from .texts import remove_mark
 from .wheel import Metadata, Wheel, WheelError, missing, read_metadata
 
 PARALLEL = 4
 AS_FOLDER = (
-    "If this is an application and no library: add `[tool.tandem]` with `package = false` to {file}, "
+    "If this is an application and no library: add  package: false  to its entry, "
     "and the release has its whole folder"
 )
 NOT_COMPILED = (
     "{folder}: {names} can't start, because releases run no installation scripts, which would make its compiled part. "
-    "Next: use a version that contains it, or run `npm rebuild` in the script `build` (docs/services.md)"
+    "Next: add `node` with its version to the entry; then a host compiles it (docs/builds.md)"
 )
 LINKED_FOLDER = (
     "{link} is a link out of the repository, so the release does not have it. "
@@ -66,7 +85,8 @@ class Release:
     """A finished release: its id, its description's path, and whether it had to be made now.
 
     `static` is the path of an archive of static files; empty where the app has none. `notices` name files of the app
-    that it does not have.
+    that it does not have. `plan`: the path of what a host has to build, and `files`: that of the archive of its
+    `static_files`, which may exist only after that; both can be empty. `packages`: of Debian.
     """
 
     service: str
@@ -75,6 +95,9 @@ class Release:
     built: bool
     static: str = ""
     notices: tuple[str, ...] = ()
+    plan: str = ""
+    files: str = ""
+    packages: tuple[str, ...] = ()
 
 
 def make_all(apps: Sequence[App], cache: Cache, sandbox: Sandbox | None = None) -> list[Release]:
@@ -83,23 +106,29 @@ def make_all(apps: Sequence[App], cache: Cache, sandbox: Sandbox | None = None) 
     Raises `ReleaseError` with every problem.
     """
     sandbox = sandbox or Sandbox()
-    inputs = _each(apps, partial(read_inputs, sandbox=sandbox), lambda app: app.service)
+    inputs = _each(apps, partial(read_inputs, sandbox=sandbox, cache=cache), lambda app: app.service)
     known = {item.app.service: _cached(cache, item) for item in inputs}
     todo = [item for item in inputs if not known[item.app.service]]
     if todo:
         _Maker(cache, sandbox).make(todo)
     _each([item for item in inputs if item.app.kind == "image"], partial(_check_image, cache), _service)
-    return [
-        Release(
-            item.app.service,
-            item.id,
-            str(cache.description("releases", f"{item.app.service}-{item.id}")),
-            not known[item.app.service],
-            str(cache.static(item.static)) if item.static else "",
-            tuple(_notices(item, cache, not known[item.app.service])),
-        )
-        for item in inputs
-    ]
+    return [_release(item, cache, not known[item.app.service]) for item in inputs]
+
+
+def _release(item: Inputs, cache: Cache, built: bool) -> Release:
+    key = f"{item.app.service}-{item.id}"
+    description, plan = cache.read("releases", key), cache.description("builds", key)
+    return Release(
+        item.app.service,
+        item.id,
+        str(cache.description("releases", key)),
+        built,
+        str(cache.static(item.static)) if item.static else "",
+        tuple(_notices(item, cache, built)),
+        str(plan) if plan.exists() else "",
+        str(static_files.archive(description, cache)) if "static_files" in description else "",
+        tuple(description.get("packages", ())),
+    )
 
 
 def check(app: App, sandbox: Sandbox) -> None:
@@ -137,24 +166,65 @@ def _notices(item: Inputs, cache: Cache, built: bool) -> Iterator[str]:
         yield from not_fetched.notices(item.app.folder, item.files or item.projects[0].files)
     if item.program and (names := cache.read("not-compiled", item.program)):
         yield NOT_COMPILED.format(folder=item.app.source, names=", ".join(names))
+    if built:
+        yield from _version_notices(item)
+        for name in cache.read("unused", f"{item.app.service}-{item.id}") or ():
+            yield f"{item.app.service}: the release is without {name}, because no command of the service starts it"
     for project in item.projects:
         if names := cache.read("left-out", project.digest):
             yield left_out.notice(project.folder, names)
+
+
+def _version_notices(item: Inputs) -> Iterator[str]:
+    """Say that a project asks for another version than the one that it gets."""
+    if item.app.kind != "folder" or item.app.folder != Path(item.app.source):
+        return
+    name, read = "python" if item.projects else "node", reader(item.app.folder)
+    found = asked.python(read) if item.projects else asked.node(read)
+    if found and not getattr(item.app.settings, name) and found.version != runtimes.DEBIAN[name]:
+        yield (
+            f"{item.app.service}: its {found.where} asks for {runtimes.TITLES[name]} {found.version}, and it gets "
+            f'Debian\'s {runtimes.DEBIAN[name]}. Next: add  {name}: "{found.version}"  to its entry'
+        )
 
 
 def _cached(cache: Cache, inputs: Inputs) -> bool:
     description = cache.read("releases", f"{inputs.app.service}-{inputs.id}")
     if inputs.static and not cache.static(inputs.static).exists():
         return False
-    return description is not None and all(
-        cache.wheel(Wheel(**wheel)).exists() for wheel in description["wheels"]
-    )
+    if description is None:
+        return False
+    plan = cache.read("builds", f"{inputs.app.service}-{inputs.id}")
+    if (
+        plan is None
+        and "static_files" in description
+        and not static_files.archive(description, cache).exists()
+    ):
+        return False
+    needed = builds.inputs(plan) if plan else description["wheels"]
+    return all(cache.wheel(Wheel(**wheel)).exists() for wheel in needed)
+
+
+def _check_python(item: Inputs) -> None:
+    """Refuse a project for another Python, before pip says that its hashes are wrong. Raises `WheelError`."""
+    for project in item.projects:
+        wanted = str(project.settings.get("project", {}).get("requires-python", ""))
+        try:
+            fits = Metadata((), wanted, {}).runs_with(item.app.target)
+        except InvalidSpecifier as error:
+            raise WheelError(f"{project.folder / 'pyproject.toml'}: requires-python: {error}") from None
+        if not fits:
+            found = asked.python(reader(project.folder))
+            raise WheelError(
+                f"{project.folder / 'pyproject.toml'}: requires-python is {wanted}, and the hosts have Python "
+                f'{item.app.target.python}. Next: add  python: "{found.version if found else "3.X"}"  to the entry'
+            )
 
 
 ERRORS = (
     *(SourceError, LockError, WheelError, pip.PipError, BoundaryError, SandboxError),
     *(assets.AssetsError, npm.NpmError, programs.ProgramError, git.GitError, sites.SiteError),
-    *(images.ImageError, dockerfiles.DockerfileError),
+    *(images.ImageError, dockerfiles.DockerfileError, runtimes.RuntimeLockError),
 )
 
 
@@ -181,11 +251,13 @@ class _Maker:
     def __init__(self, cache: Cache, sandbox: Sandbox) -> None:
         self.cache = cache
         self.sandbox = sandbox
+        self._dependencies = Dependencies(cache, sandbox)
         self._downloading = Mutex()
         self._of_commits: dict[Commit, Wheel] = {}
 
     def make(self, todo: Sequence[Inputs]) -> None:
         """Build and describe all releases. Raises `ReleaseError`."""
+        _each(todo, _check_python, _service)
         locks = _each(todo, partial(read_lock, sandbox=self.sandbox), _service)
         pairs = list(zip(todo, locks, strict=True))
         projects = {project.digest: project for item in todo for project in item.projects}
@@ -200,25 +272,34 @@ class _Maker:
 
     def _fetch_all(self, pairs: Sequence[tuple[Inputs, Lock]]) -> None:
         for target in {item.app.target for item, _ in pairs}:
-            self._fetch([lock for item, lock in pairs if item.app.target == target], target)
+            try:
+                self._dependencies.fetch([lock for item, lock in pairs if item.app.target == target], target)
+            except pip.PipError as error:
+                names = [item.app.service for item, lock in pairs if item.app.target == target and lock.pins]
+                raise ReleaseError(f"{', '.join(names)}: {error}") from None
 
     def _finish(self, item: Inputs, lock: Lock, built: dict[str, Wheel]) -> None:
+        descriptions.write(item, self._content(item, lock, built), self.cache, self.sandbox)
+
+    def _content(self, item: Inputs, lock: Lock, built: dict[str, Wheel]) -> Content:
         if item.app.kind == "site":
             self._make_site(item)
-            self._describe(item, [])
-            return
+            return Content([], {"scripts": {}, "programs": {}})
         if item.app.kind == "image":
             image = images.make(item.app.source, self.cache, item.app.target.machine)
-            self._write(item, image.layers, {"scripts": {}, "image": image.settings})
-            return
+            return Content(image.layers, {"scripts": {}, "image": image.settings})
+        if item.program and item.node:
+            packages = descriptions.node_packages(
+                item, item.node, self.cache, self.sandbox, development=False
+            )
+            found = packages.programs | item.node.own_programs()
+            return Content([item.node.source(self.cache), packages.layer], {"scripts": {}, "programs": found})
         if item.program:
-            self._describe(item, *self._pack(item))
-            return
+            packed, found = self._pack(item)
+            return Content(packed, {"scripts": {}, "programs": found})
         wheels = [built[project.digest] for project in item.projects]
         wheels += [self._provided(item.app)] if item.wheel else []
-        wheels += [self._of_commits[commit] for commit in lock.commits]
-        wheels += [self._locked(pin, item.app.target) for pin in lock.pins]
-        self._describe(item, wheels)
+        return self._python(item, lock, [*wheels, *(self._of_commits[commit] for commit in lock.commits)])
 
     def _make_site(self, item: Inputs) -> None:
         with tempfile.TemporaryDirectory(prefix="tandem-build-") as place:
@@ -245,10 +326,9 @@ class _Maker:
             return [self.cache.add_wheel(programs.pack(folder, found, item.app.service, output))], found
 
     def _build(self, project: Project) -> tuple[str, Wheel]:
-        known = self.cache.read("built", project.digest)
-        complete = not project.assets or self.cache.static(project.digest).exists()
-        if known and complete and self.cache.wheel(Wheel(**known)).exists():
-            return project.digest, Wheel(**known)
+        known = self.cache.remembered(project.digest)
+        if known and (not project.assets or self.cache.static(project.digest).exists()):
+            return project.digest, known
         backends = self._backends(project) if project.is_package else Path()
         with tempfile.TemporaryDirectory(prefix="tandem-build-") as place:
             source, output = Path(place, "source"), Path(place, "output")
@@ -264,9 +344,7 @@ class _Maker:
                 try:
                     pip.build(source, output, backends, self.sandbox, version)
                 except pip.PipError as error:
-                    raise pip.PipError(
-                        f"{error}\n{AS_FOLDER.format(file=project.folder / 'pyproject.toml')}"
-                    ) from None
+                    raise pip.PipError(f"{error}\n{AS_FOLDER}") from None
             else:
                 folder_wheel.pack(source, project.settings, project.name, output)
             file = next(output.glob("*.whl"))
@@ -281,22 +359,19 @@ class _Maker:
                 lacking = left_out.left_out(project.folder, project.files, file)
                 self.cache.write("left-out", project.digest, lacking)
             wheel = self.cache.add_wheel(file)
-        self.cache.write("built", project.digest, wheel.as_dict())
-        return project.digest, wheel
+        return project.digest, self.cache.remember(project.digest, wheel)
 
     def _build_commit(self, commit: Commit) -> tuple[Commit, Wheel]:
         """Build the package of a git repository, which the lock names by its commit."""
         facts = "\n".join([commit.url, commit.commit, commit.folder])
         key = self.sandbox.key(f"git-{hashlib.sha256(facts.encode()).hexdigest()}")
-        known = self.cache.read("built", key)
-        if known and self.cache.wheel(Wheel(**known)).exists():
-            return commit, Wheel(**known)
+        if known := self.cache.remembered(key):
+            return commit, known
         with tempfile.TemporaryDirectory(prefix="tandem-git-") as place:
             folder = git.checkout(commit, Path(place, "repository"))
             project = read_project(folder, Boundary(Path(place, "repository").resolve(), folder))
             _, wheel = self._build(replace(project, digest=self.sandbox.key(project.digest)))
-        self.cache.write("built", key, wheel.as_dict())
-        return commit, wheel
+        return commit, self.cache.remember(key, wheel)
 
     def _backends(self, project: Project) -> Path:
         """Return a folder with the wheels of a project's build backends, downloaded once."""
@@ -327,73 +402,36 @@ class _Maker:
         with tempfile.TemporaryDirectory(prefix="tandem-wheel-") as place:
             return self.cache.add_wheel(Path(shutil.copy(path, place)))
 
-    def _fetch(self, locks: Iterable[Lock], target: Target) -> None:
-        """Download what is locked and not in the cache yet: one call of pip, unless versions differ."""
-        listed = list(locks)
-        options = list(dict.fromkeys(line for lock in listed for line in lock.options))
-        wanted = {pin.line(): pin for lock in listed for pin in lock.pins}
-        todo = [pin for pin in wanted.values() if self.cache.find_wheel(pin.hashes, target) is None]
-        while todo:
-            # pip takes one version of a package per call.
-            now = {pin.name: pin for pin in reversed(todo)}
-            todo = [pin for pin in todo if now[pin.name] is not pin]
-            lines = [*options, *(pin.line() for pin in now.values())]
-            try:
-                self._download("\n".join(lines), target, ["--no-deps", "--require-hashes"])
-            except pip.PipError as error:
-                raise ReleaseError(f"{error}{pip.without_wheel(str(error), target)}") from None
-
-    def _download(self, requirements: str, target: Target, options: Sequence[str]) -> list[Wheel]:
-        with tempfile.TemporaryDirectory(prefix="tandem-download-") as place:
-            pip.download(requirements, Path(place), target, options, self.sandbox)
-            return [self.cache.add_wheel(path) for path in sorted(Path(place).glob("*.whl"))]
-
-    def _locked(self, pin: Pin, target: Target) -> Wheel:
-        wheel = self.cache.find_wheel(pin.hashes, target)
-        if wheel is None:
-            raise WheelError(
-                f"{pin.requirement} was downloaded but is not of the version or hash that is locked"
-            )
-        return wheel
-
-    def _metadata(self, wheels: Iterable[Wheel]) -> dict[str, tuple[str, Metadata]]:
-        return {wheel.name: (wheel.version, read_metadata(self.cache.wheel(wheel))) for wheel in wheels}
-
-    def _describe(self, item: Inputs, wheels: Sequence[Wheel], found: dict[str, str] | None = None) -> None:
-        """Check that the wheels are complete, and write the release's description."""
-        metadata = self._metadata(wheels)
-        for project, wheel in zip(item.projects, wheels, strict=False):
-            own = metadata[wheel.name][1]
-            if not own.runs_with(item.app.target):
-                raise WheelError(
-                    f"{project.folder / 'pyproject.toml'}: requires-python is {own.requires_python}, and the hosts "
-                    f"have Python {item.app.target.python}. Next: allow it there, and lock the packages again"
-                )
-        lacking = missing(metadata, self._roots(item, wheels), item.app.target)
+    def _python(self, item: Inputs, lock: Lock, own: Sequence[Wheel]) -> Content:
+        """Return the content of a release with these wheels and those of its lock, if they are complete."""
+        target, runtime = item.app.target, item.runtimes[0].key if item.app.settings.python else ""
+        found = {pin: self._dependencies.wheel(pin, target) for pin in lock.pins}
+        plain = [pin for pin, wheel in found.items() if wheel is None]
+        unused = [pin.name for pin in plain if is_unused_server(pin.name, item.app.settings.programs)]
+        self.cache.write("unused", f"{item.app.service}-{item.id}", unused)
+        sources = [
+            self._dependencies.source(pin, lock.options, target, runtime)
+            for pin in plain
+            if pin.name not in unused
+        ]
+        wheels = [*own, *filter(None, found.values())]
+        metadata = {wheel.name: (wheel.version, read_metadata(self.cache.wheel(wheel))) for wheel in wheels}
+        metadata |= {one.wheel.name: (one.wheel.version, one.metadata) for one in sources}
+        wheels += [source.wheel for source in sources]
+        roots = (
+            [item.app.requirement]
+            if item.app.requirement
+            else [one.name for one in own[: len(item.projects) or 1]]
+        )
+        lacking = missing(metadata, map(Requirement, roots), target, unused)
         if lacking:
             raise WheelError(f"the lock lacks {', '.join(sorted(lacking))}. Next: {make_lock(item.app)}")
         scripts: dict[str, str] = {}
         for wheel in reversed(wheels):  # the app's own come first in the list and win
             scripts |= metadata[wheel.name][1].scripts
         # Processes of a program start in the folder with the app's files.
-        more = {"programs": found or {}} if item.program or not _is_package(item) else {}
-        self._write(item, sorted(wheels, key=lambda wheel: wheel.name), {"scripts": scripts, **more})
-
-    def _write(self, item: Inputs, wheels: Iterable[Wheel], more: Mapping[str, Any]) -> None:
-        description = {
-            "service": item.app.service,
-            "id": item.id,
-            "python": item.app.target.python,
-            "machine": item.app.target.machine,
-            "wheels": [wheel.as_dict() for wheel in wheels],
-            **more,
-        }
-        self.cache.write("releases", f"{item.app.service}-{item.id}", description)
-
-    def _roots(self, item: Inputs, wheels: Sequence[Wheel]) -> list[Requirement]:
-        if item.app.kind == "requirement":
-            return [Requirement(item.app.requirement)]
-        return [Requirement(wheel.name) for wheel in wheels[: len(item.projects) or 1]]
+        keys: dict[str, Any] = {"scripts": scripts, **({} if _is_package(item) else {"programs": {}})}
+        return Content(sorted(wheels, key=lambda wheel: wheel.name), keys, sources, debian_packages(metadata))
 
 
 def _is_package(item: Inputs) -> bool:

@@ -7,7 +7,9 @@
     built/<hash>.json           which wheel was built from a project folder with this content
     left-out/<hash>.json        the files of the project that this wheel does not have
     static/<hash>.tar           the static files that were made with that wheel, where there are any
-    releases/<service>-<id>.json  descriptions of releases; one exists only when all its wheels do
+    releases/<service>-<id>.json  descriptions of releases; all their wheels exist, except those that hosts build
+    builds/<service>-<id>.json  how a host builds these, whose hashes are those of their inputs
+    tools/<sha256>/             programs that the controller runs
 
 Files are put in place in one step, so that two runs at once (or one that was killed) harm nothing.
 """
@@ -16,17 +18,22 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import tarfile
 import tempfile
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
 from pathlib import Path
+from threading import get_ident
 from typing import Any
 
 from packaging.utils import parse_wheel_filename
 
+from ...module_utils.services import trees
+from ...module_utils.services.releases import LAYER
 from ..user_cache import user_cache
 from .target import Target
-from .wheel import Wheel, identify
+from .wheel import Wheel, digest_of, identify
 
 
 def default_folder() -> Path:
@@ -55,14 +62,45 @@ class Cache:
 
     def add_wheel(self, path: Path) -> Wheel:
         """Move a wheel file into the cache."""
-        wheel = identify(path)
+        return self.add(identify(path), path)
+
+    def add(self, wheel: Wheel, path: Path) -> Wheel:
+        """Move a file into the cache, as this wheel or layer."""
         target = self.wheel(wheel)
         target.parent.mkdir(parents=True, exist_ok=True)
-        temporary = target.parent / f".{os.getpid()}-{path.name}"
-        temporary.write_bytes(path.read_bytes())
+        temporary = target.parent / f".{os.getpid()}-{get_ident()}"
+        shutil.move(path, temporary)
         temporary.replace(target)
-        path.unlink()
         return wheel
+
+    def add_layer(self, folder: Path, names: Iterable[str], key: str = "") -> Wheel:
+        """Pack files of a folder as a layer. `key`: the hash that it is known by, instead of that of its content."""
+        with tempfile.TemporaryDirectory(prefix="tandem-layer-") as place:
+            file = Path(place, LAYER)
+            size = trees.pack(folder, names, file)
+            return self.add(Wheel(LAYER, str(size), LAYER, key or digest_of(file)), file)
+
+    def remembered(self, key: str) -> Wheel | None:
+        """Return the wheel or layer that was made from inputs with this hash, if it is still there."""
+        known = self.read("built", key)
+        return Wheel(**known) if known and self.wheel(Wheel(**known)).exists() else None
+
+    def remember(self, key: str, wheel: Wheel) -> Wheel:
+        """Record which wheel or layer was made from inputs with this hash."""
+        self.write("built", key, wheel.as_dict())
+        return wheel
+
+    def tool(self, key: str, unpack: Callable[[Path], object]) -> Path:
+        """Return the folder of a program; if it is missing, `unpack` writes its files into an empty one."""
+        target = self.folder / "tools" / key
+        if not target.exists():
+            target.parent.mkdir(parents=True, exist_ok=True)
+            with tempfile.TemporaryDirectory(prefix=".new-", dir=target.parent) as place:
+                Path(place, key).mkdir()
+                unpack(Path(place, key))
+                with suppress(OSError):  # another run was faster
+                    Path(place, key).rename(target)
+        return target
 
     def static(self, digest: str) -> Path:
         """Return where the static files of a project with this hash are, or would be."""
@@ -97,7 +135,7 @@ class Cache:
         Path(temporary).replace(target)
         return target
 
-    def keep(self, description: Mapping[str, Any]) -> dict[str, str]:
+    def keep(self, description: Mapping[str, Any]) -> dict[str, Any]:
         """Store the description of a release that hosts have, and return the release as if it was built now.
 
         Its static files are on the edges, so it is returned without them.
@@ -107,6 +145,8 @@ class Cache:
             "id": description["id"],
             "archive": str(self.write("releases", key, description)),
             "static": "",
+            "has_files": "static_files" in description,
+            "packages": description.get("packages", []),
         }
 
     def description(self, kind: str, key: str) -> Path:

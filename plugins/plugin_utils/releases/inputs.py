@@ -6,17 +6,23 @@ from __future__ import annotations
 
 import hashlib
 import json
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-from . import images
+from ..model.project_files import ENCRYPTED
+from . import images, own_packages, runtimes
 from .boundary import Boundary
+from .cache import Cache, default_folder
 from .layout import is_node_project
 from .lock import Lock, local_folders, parse_lock
-from .locking import MAKE_LOCK, lock_command, lock_file
+from .locking import MAKE_LOCK, lock_command, lock_file, pinned
+from .node_projects import NodeProject
+from .runtimes import Runtime
 from .sandbox import Sandbox
+from .settings import Build, Command, Settings
 from .sources import Project, SourceError, hashed, read_node, read_site, with_local
 from .target import Target
 from .texts import decoded
@@ -41,6 +47,7 @@ class App:
     source: str
     target: Target = field(default_factory=Target)
     image: Mapping[str, Any] = field(default_factory=dict, hash=False)
+    settings: Settings = field(default_factory=Settings, hash=False)
 
     @property
     def folder(self) -> Path:
@@ -64,10 +71,33 @@ class Inputs:
     program: str = ""  # the hash of the files of a program that is no Python package
     files: tuple[str, ...] = ()  # those of a program's folder
     boundary: Boundary | None = None  # of a branch
+    node: NodeProject | None = None  # if a host builds it; beside a project in Python, only for the build
+    runtimes: tuple[Runtime, ...] = ()  # the first one runs it; none for entries that name no version
 
     @property
+    def commands(self) -> Sequence[Command]:
+        """The commands of its build on a host."""
+        build = self.app.settings.build or Build()
+        if build.commands is None:
+            return self.node.commands() if self.node else []
+        return build.commands
+
+    @property
+    def lacks_server(self) -> bool:
+        """Whether the service starts gunicorn, which is not locked."""
+        is_python = bool(self.projects or self.wheel or self.app.requirement)
+        return is_python and "gunicorn" in self.app.settings.programs and not pinned("gunicorn", self.lock)
+
+    @cached_property
     def id(self) -> str:
         """The release's id; where the app lies plays no part in it."""
+        # Without these, it is the id that earlier versions of Tandem computed.
+        further = {
+            "settings": self.app.settings.facts(self.commands),
+            "runtimes": [(runtime.name, runtime.version, runtime.key) for runtime in self.runtimes],
+            "node": self.node and self.projects and hashed(self.node.folder, self.node.files),
+            "server": self.lacks_server and own_packages.locked("gunicorn").pins[0].requirement,
+        }
         facts = {
             "builder": BUILDER,
             "service": self.app.service,
@@ -78,6 +108,7 @@ class Inputs:
             "wheel": self.wheel.sha256 if self.wheel else "",
             "requirement": self.app.requirement,
             **({"program": self.program} if self.program else {}),
+            **{key: value for key, value in further.items() if value},
         }
         return hashlib.sha256(json.dumps(facts, sort_keys=True).encode()).hexdigest()[:ID_LENGTH]
 
@@ -89,8 +120,29 @@ class Inputs:
         return self.projects[0].digest if self.projects and self.projects[0].assets else ""
 
 
-def read_inputs(app: App, sandbox: Sandbox | None = None) -> Inputs:
-    """Read and hash what an app's release is made from. Raises `SourceError`, `LockError` and `BoundaryError`."""
+def read_inputs(app: App, sandbox: Sandbox | None = None, cache: Cache | None = None) -> Inputs:
+    """Read and hash what an app's release is made from, and lock its runtimes if that was not done before.
+
+    Raises `SourceError`, `LockError`, `BoundaryError`, `RuntimeLockError` and `PipError`.
+    """
+    found, settings = _confined(app, sandbox), app.settings
+    for name, path in settings.files.items():
+        if not Path(path).is_file() or Path(path).read_bytes().startswith(ENCRYPTED):
+            raise SourceError(
+                f"{path}, for {name}, is no plain file. All services of a host can read a release. Next: remove the "
+                "secrets from the file, and let it read them from variables"
+            )
+    versions = {"python": settings.python, "node": settings.node or (found.node and runtimes.DEBIAN["node"])}
+    cache = cache or Cache(default_folder())
+    locked = (
+        runtimes.locked(name, version, app.target.machine, settings.locks, cache)
+        for name, version in versions.items()
+        if version
+    )
+    return replace(found, runtimes=tuple(locked))
+
+
+def _confined(app: App, sandbox: Sandbox | None) -> Inputs:
     if sandbox is None or not sandbox.branch:
         return _read(app, None)
     if app.kind == "image":
@@ -110,7 +162,9 @@ def read_lock(inputs: Inputs, sandbox: Sandbox) -> Lock:
     """Return the packages of a release. Raises `LockError` and `BoundaryError`."""
     app = inputs.app
     lock = parse_lock(inputs.lock, app.target, app.folder, make_lock(app))
-    return inputs.boundary.confined(lock, sandbox.reads or ()) if inputs.boundary else lock
+    lock = inputs.boundary.confined(lock, sandbox.reads or ()) if inputs.boundary else lock
+    server = own_packages.locked("gunicorn").pins if inputs.lacks_server else ()
+    return replace(lock, pins=(*lock.pins, *server))
 
 
 def _read(app: App, boundary: Boundary | None) -> Inputs:
@@ -126,13 +180,26 @@ def _read(app: App, boundary: Boundary | None) -> Inputs:
         return Inputs(app, program=hashlib.sha256(path.read_bytes()).hexdigest())
     if not path.is_dir():
         raise SourceError(f"folder {path} does not exist")
-    if app.kind == "site" or is_node_project(_names(path)):
+    return _read_folder(app, path, boundary)
+
+
+def _read_folder(app: App, path: Path, boundary: Boundary | None) -> Inputs:
+    settings, names = app.settings, _names(path)
+    has_node = bool(settings.node) and "package.json" in names
+    is_node = not settings.python and (has_node or is_node_project(names))
+    files: list[str] = []
+    if app.kind == "site" or is_node or has_node:
         files = read_site(path) if app.kind == "site" else read_node(path)
         if boundary:
             boundary.check_links(path, files)
-        return Inputs(app, program=hashed(path, files), files=tuple(files))
-    lock = _lock_text(path / lock_file(_names(path), _reader(path)), app, boundary)
-    return Inputs(app, lock=lock, projects=tuple(with_local(path, local_folders(lock, path), boundary)))
+    # Without these keys, a project that npm has locked is built on the controller.
+    on_host = has_node or (is_node and (settings.build is not None or "package-lock.json" not in names))
+    node = NodeProject.read(path, files) if on_host and app.kind != "site" else None
+    if app.kind == "site" or is_node:
+        return Inputs(app, program=hashed(path, files), files=tuple(files), node=node)
+    lock = _lock_text(path / lock_file(names, reader(path)), app, boundary)
+    projects = with_local(path, local_folders(lock, path), boundary, settings.package)
+    return Inputs(app, lock=lock, projects=tuple(projects), node=node)
 
 
 def make_lock(app: App) -> str:
@@ -145,14 +212,14 @@ def make_lock(app: App) -> str:
         return f"echo {app.source} | " + MAKE_LOCK.format(
             python=app.target.python, source="-", lock=f"{app.source}.lock"
         )
-    return lock_command(app.source, _names(app.folder), _reader(app.folder), app.target.python)
+    return lock_command(app.source, _names(app.folder), reader(app.folder), app.target.python)
 
 
 def _names(folder: Path) -> set[str]:
     return {path.name for path in folder.iterdir()} if folder.is_dir() else set()
 
 
-def _reader(folder: Path) -> Callable[[str], str | None]:
+def reader(folder: Path) -> Callable[[str], str | None]:
     """Return the function that reads a file in a folder."""
 
     def read(name: str) -> str | None:

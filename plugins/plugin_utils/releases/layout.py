@@ -43,6 +43,11 @@ TOOLS = {
 PLAIN_REQUIREMENTS = ("setuptools", "wheel")
 # These backends need a folder or module with the project's name, unless settings name another one.
 BY_NAME = ("flit_core", "hatchling", "poetry", "uv_build")
+# The locks of projects for Node.js, with the tools that install them.
+NODE_LOCKS = {"package-lock.json": "npm", "pnpm-lock.yaml": "pnpm"}
+OTHER_LOCKS = {"yarn.lock": "yarn", "bun.lock": "bun", "bun.lockb": "bun"}
+BY_IMAGE = "give it a Dockerfile, and name its folder in `image` instead of `app` (docs/images.md)"
+PNPM_WORKSPACE = "pnpm-workspace.yaml"
 BUILD_LOCK = "build-requirements.lock"
 
 
@@ -50,7 +55,7 @@ def is_node_project(names: Collection[str]) -> bool:
     """Return whether a folder with these names is an app for Node.js, not one in Python that npm makes files for."""
     if "package.json" not in names or "pyproject.toml" in names or "requirements.lock" in names:
         return False
-    return "package-lock.json" in names or not is_python_project(names)
+    return any(lock in names for lock in NODE_LOCKS) or not is_python_project(names)
 
 
 def is_python_project(names: Collection[str]) -> bool:
@@ -58,8 +63,15 @@ def is_python_project(names: Collection[str]) -> bool:
     return any(name in names for name in PYTHON_FILES)
 
 
-def runs_on_node(names: Collection[str], jit: bool) -> bool:
-    """Return whether an entry starts the folder's app with Node.js. `jit` decides if it has projects of both kinds."""
+def runs_on_node(
+    names: Collection[str], jit: bool, python: str | None = None, node: str | None = None
+) -> bool:
+    """Return whether an entry starts the folder's app with Node.js.
+
+    If it has projects of both kinds, the entry's versions decide, or else `jit`.
+    """
+    if python or node:
+        return not python and "package.json" in names
     return is_node_project(names) and (jit or not is_python_project(names))
 
 

@@ -7,7 +7,8 @@ from __future__ import annotations
 import re
 import shlex
 import tomllib
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Mapping, Sequence
+from typing import Any
 
 LOCK_NAME = "requirements.lock"
 # Packages of applications that have no pyproject.toml, the likeliest first.
@@ -18,26 +19,32 @@ REQUIREMENTS = (
     "requirements/base.txt",
     "requirements.in",
 )
-COMPILE = "uv pip compile --universal --generate-hashes --python-version {python} --only-binary :all:"
+COMPILE = "uv pip compile --universal --generate-hashes --python-version {python}"
 MAKE_LOCK = f"{COMPILE} {{source}} -o {{lock}}"
 EXPORT = {
-    "uv.lock": "uv export --project {folder} --frozen --no-dev --no-emit-project -o {lock}",
-    "poetry.lock": "uvx --with poetry-plugin-export poetry --project {folder} export -o {lock}",
-    "Pipfile.lock": "PIPENV_PIPFILE={folder}/Pipfile uvx pipenv requirements --hash > {lock}",
+    "uv.lock": "uv export --project {folder} --frozen --no-dev --no-emit-project{groups} -o {lock}",
+    "poetry.lock": "uvx --with poetry-plugin-export poetry --project {folder} export{groups} -o {lock}",
+    "Pipfile.lock": "PIPENV_PIPFILE={folder}/Pipfile uvx pipenv requirements --hash{groups} > {lock}",
 }
 CREATE = {
     "poetry.lock": "uvx poetry --project {folder} lock && ",
     "Pipfile.lock": "PIPENV_PIPFILE={folder}/Pipfile uvx pipenv lock && ",
 }
+# The option for a group, and for an extra.
+GROUP_OPTIONS = {
+    "uv.lock": ("--group", "--extra"),
+    "poetry.lock": ("--with", "--extras"),
+    "Pipfile.lock": ("--categories", "--categories"),
+}
+FOR_PRODUCTION = ("deploy", "postgres", "postgresql", "prod", "production")
 HASH = "--hash=sha256:"
-FROM_GIT = re.compile(
-    r"""(?m)(?:^|["'])\s*(?:(?P<name>[\w.-]+)\s*(?:\[.*?\]\s*)?@|-e)?\s*git\+\S+?://(?P<address>[^\s"',]+)"""
-)
 # A folder of the project. uv finds it only from the project's folder.
 LOCAL = re.compile(r"(?m)^\s*(?:-e|--editable)[= ]\s*(?![\w+.-]+:)")
 ADVICE = (
-    (r"psycopg-c\b.* no usable wheels", "depend on psycopg[binary] instead of psycopg[c]"),
-    (r"uwsgi\b.* no usable wheels", "depend on pyuwsgi instead of uwsgi"),
+    (
+        r"pg_config",
+        "install libpq-dev on this machine: uv reads the dependencies of this package by its build",
+    ),
     (r"Git sources cannot be editable", "write the requirement from git without -e"),
 )
 
@@ -54,12 +61,26 @@ def lock_file(names: Collection[str], read: Read) -> str:
     return LOCK_NAME
 
 
+def pinned(name: str, lock: str) -> bool:
+    """Return whether the text of a lock has a package; `name` is in its normal form."""
+    return (
+        re.search(rf"(?mi)^\s*{name.replace('-', '[-_.]')}(\[[^\]]*\])?\s*(==|@)|egg={name}\b", lock)
+        is not None
+    )
+
+
 def lock_command(
-    folder: str, names: Collection[str], read: Read, python: str, further: Collection[str] = ()
+    folder: str,
+    names: Collection[str],
+    read: Read,
+    python: str,
+    further: Collection[str] = (),
+    groups: Sequence[str] | None = None,
 ) -> str:
     """Return the command that locks the packages of a project.
 
-    `further`: packages that it needs on the platform and may not name, such as gunicorn.
+    `further`: packages that it needs on the platform and may not name, such as a driver. `groups`: groups of
+    dependencies or extras; by default those for production.
     """
     place, lock = shlex.quote(folder), shlex.quote(f"{folder}/{LOCK_NAME}")
     try:
@@ -72,10 +93,12 @@ def lock_command(
     is_pipenv = "Pipfile" in names and not listed and "pyproject.toml" not in names
     default = "poetry.lock" if is_poetry else "Pipfile.lock" if is_pipenv else ""
     if "pyproject.toml" in names and _is_member(read):
-        return EXPORT["uv.lock"].format(folder=place, lock=lock)
+        return EXPORT["uv.lock"].format(folder=place, lock=lock, groups=_groups(project, groups, "uv.lock"))
     if exported := next((name for name in EXPORT if name in names), default):
         first = "" if exported in names else CREATE[exported]
-        return (first + EXPORT[exported]).format(folder=place, lock=lock)
+        return (first + EXPORT[exported]).format(
+            folder=place, lock=lock, groups=_groups(project, groups, exported)
+        )
     source = listed if listed and not about.get("dependencies") else "pyproject.toml"
     if source not in names and not listed and "setup.py" in names:
         source = "setup.py"
@@ -84,11 +107,10 @@ def lock_command(
     is_local = source != "pyproject.toml" and LOCAL.search(text)
     if is_local:
         lock = LOCK_NAME
-    # uv has to build packages from git to know what they depend on.
-    built = [f"--no-binary {_name(found)}" for found in FROM_GIT.finditer(text)]
+    chosen = _groups(project, groups, "uv.lock") if source == "pyproject.toml" else ""
     words = [
-        COMPILE.format(python=python),
-        *built,
+        # Unlike an extra, a group is looked for in the current folder.
+        COMPILE.format(python=python) + chosen.replace(" --group ", f" --group {place}/pyproject.toml:"),
         source if is_local else shlex.quote(f"{folder}/{source}"),
         *(["-"] if added else []),
     ]
@@ -98,6 +120,16 @@ def lock_command(
         else f"echo {' '.join(added)} | " * len(added)
     )
     return f"{f'cd {place} && ' if is_local else ''}{first}{' '.join(words)} -o {lock}"
+
+
+def _groups(project: Mapping[str, Any], chosen: Sequence[str] | None, lock: str) -> str:
+    """Return the options that add groups and extras to a lock; `lock` says for which tool."""
+    poetry = project.get("tool", {}).get("poetry", {})
+    extras = {*project.get("project", {}).get("optional-dependencies", {}), *poetry.get("extras", {})}
+    known = {*extras, *project.get("dependency-groups", {}), *poetry.get("group", {})}
+    options = GROUP_OPTIONS[lock]
+    names = [name for name in FOR_PRODUCTION if name in known] if chosen is None else chosen
+    return "".join(f" {options[name in extras]} {shlex.quote(name)}" for name in names)
 
 
 def lock_advice(output: str) -> str:
@@ -112,11 +144,3 @@ def _is_member(read: Read) -> bool:
         and "[tool.uv.workspace]" in (read(f"{above}pyproject.toml") or "")
         for above in ("../", "../../", "../../../")
     )
-
-
-def _name(found: re.Match[str]) -> str:
-    """Return the name of a package from git: it is before the address, after `#egg=`, or that of the repository."""
-    address, _, options = found["address"].partition("#")
-    egg = re.search(r"egg=([\w.-]+)", options)
-    repository = address.partition("/")[2].partition("@")[0].rstrip("/").rpartition("/")[2]
-    return found["name"] or (egg[1] if egg else repository.removesuffix(".git"))

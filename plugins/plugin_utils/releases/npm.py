@@ -34,9 +34,13 @@ class NpmError(Exception):
 
 def install(folder: Path, sandbox: Sandbox, *options: str) -> None:
     """Install the locked packages of a project. Raises `NpmError` and `SandboxError`."""
-    arguments = ["ci", *options, *QUIET]
+    download(folder, sandbox, ["ci", *options, *QUIET])
+
+
+def download(folder: Path, sandbox: Sandbox, arguments: Sequence[str], pnpm: Path | None = None) -> None:
+    """Run a command of npm, or of the program `pnpm`, that downloads packages. Raises `NpmError` and `SandboxError`."""
     if not sandbox.branch:
-        run(folder, sandbox.for_downloads(), *arguments)
+        _run(folder, sandbox.for_downloads(), arguments, [], {}, pnpm)
         return
     # The branch's .npmrc can name any registry, variable, file and program.
     listed = children.run([_program(), "config", "list", "--json"], cwd=NEUTRAL, capture_output=True)
@@ -47,7 +51,10 @@ def install(folder: Path, sandbox: Sandbox, *options: str) -> None:
         file.flush()
         readable = [Path(name) for name in (file.name, *named) if name and Path(name).exists()]
         variables = {"npm_config_globalconfig": str(Path(file.name).resolve()), "npm_config_git": "git"}
-        _run(folder, sandbox.for_downloads(), arguments, readable, variables)
+        if pnpm:
+            readable.append(pnpm.parents[1])
+            variables |= {f"pnpm_config_{name.replace('-', '_')}": value for name, value in settings.items()}
+        _run(folder, sandbox.for_downloads(), arguments, readable, variables, pnpm)
 
 
 def run(folder: Path, sandbox: Sandbox, *arguments: str) -> None:
@@ -61,6 +68,7 @@ def _run(
     arguments: Sequence[str],
     readable: Sequence[Path],
     variables: Mapping[str, str],
+    pnpm: Path | None = None,
 ) -> None:
     program, environment = _program(), sandbox.environment()
     search = os.environ["PATH"]
@@ -68,9 +76,10 @@ def _run(
     if node:  # the manager's files are hidden, so the build starts it directly
         program, readable = "npm", [*readable, node, node.parent / NPM_FILES]
         environment["PATH"] = f"{node}{os.pathsep}{search}"
+    title = "pnpm" if pnpm else "npm"
     try:
         done = children.run(
-            sandbox.wrap([program, *arguments], folder, readable),
+            sandbox.wrap([str(pnpm or program), *arguments], folder, readable),
             cwd=folder,
             env={**environment, **variables, "CI": "1", "npm_config_update_notifier": "false"},
             stdin=subprocess.DEVNULL,
@@ -80,11 +89,11 @@ def _run(
             text=True,
         )
     except subprocess.TimeoutExpired:
-        raise NpmError(f"npm {arguments[0]} did not end within {TIMEOUT_SECONDS} s") from None
+        raise NpmError(f"{title} {arguments[0]} did not end within {TIMEOUT_SECONDS} s") from None
     if done.returncode != 0:
         refused = sandbox.network and any(code in done.stdout for code in ("E401", "E403", "E404"))
         advice = LOGINS if refused else sandbox.advice(done.stdout, readable)
-        raise NpmError(f"npm {' '.join(arguments[:2])} failed:\n{cause(done.stdout)}{advice}")
+        raise NpmError(f"{title} {' '.join(arguments[:2])} failed:\n{cause(done.stdout)}{advice}")
 
 
 def _program() -> str:

@@ -13,6 +13,8 @@ from collections.abc import Mapping, Sequence
 from importlib.util import find_spec
 from pathlib import Path
 
+from packaging.utils import canonicalize_name
+
 from . import build_inputs, children
 from .lock import Lock
 from .sandbox import Sandbox
@@ -25,9 +27,8 @@ OPTIONS = ("--disable-pip-version-check", "--no-input")
 # the oldest a zip archive knows, whatever the time zone).
 SOURCE_DATE_EPOCH = "318211200"
 
-NO_WHEEL = re.compile(r"No matching distribution found for (?P<package>[^\s;]+)")
-# Packages that PyPI has only as source code, and the same ones as wheels.
-BINARY = {"psycopg2": "psycopg2-binary", "psycopg-c": "psycopg-binary", "uwsgi": "pyuwsgi"}
+NO_WHEEL = re.compile(r"No matching distribution found for (?P<package>[\w.-]+)")
+SETTING = re.compile(r"(?m)^(?:global|download|:env:)\.([\w-]+)='(.*)'$")
 
 
 class PipError(Exception):
@@ -39,6 +40,13 @@ def download(
 ) -> None:
     """Download the wheels of a requirements file (text) that fit the hosts. Raises `PipError`."""
     _download(requirements, destination, [*target.pip_options(), *options], sandbox)
+
+
+def settings() -> dict[str, str]:
+    """Return the user's settings of pip by name, such as `index-url`; variables win over files."""
+    listed = children.run([*_command(), "config", "list"], capture_output=True, text=True).stdout
+    lines = sorted(listed.splitlines(), key=lambda line: (line[0] == ":", line[0] == "d"))
+    return {name: value.replace("\\n", " ") for name, value in SETTING.findall("\n".join(lines))}
 
 
 def download_backends(lock: Lock, destination: Path, sandbox: Sandbox) -> None:
@@ -80,24 +88,10 @@ def build(
         raise PipError(f"{error}{sandbox.advice(str(error))}") from None
 
 
-def without_wheel(message: str, target: Target) -> str:
-    """Return what to do about a package of which pip has found no wheel for the hosts; empty for other errors."""
+def without_wheel(message: str) -> str:
+    """Return the normal name of the package of which pip has found no wheel for the hosts; empty for other errors."""
     found = NO_WHEEL.search(message)
-    if not found:
-        return ""
-    name = found["package"].partition("==")[0].lower()
-    binary = BINARY.get(name)
-    how = (
-        f"depend on {binary}, which has one, instead of {name}, and lock the packages again"
-        if binary
-        else f"build it once on Debian 13 ({target.machine}) with  pip wheel --use-pep517 --no-deps -w wheels "
-        f"'{found['package']}'  in the app's folder, and lock the packages again with the options "
-        "--find-links wheels --emit-find-links"
-    )
-    return (
-        f"\n{found['package']} has no wheel for Python {target.python} on {target.machine} in the package index. "
-        f"Next: {how}"
-    )
+    return canonicalize_name(found["package"]) if found else ""
 
 
 def _command() -> list[str]:

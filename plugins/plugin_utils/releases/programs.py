@@ -129,9 +129,14 @@ def not_compiled(folder: Path) -> list[str]:
     packages = folder / PACKAGES
     found = (path.parent for path in packages.rglob("binding.gyp"))
     return sorted(
-        package.relative_to(packages).as_posix()
-        for package in found
-        if (package / "package.json").exists()
+        package.relative_to(packages).as_posix() for package in found if lacks_compiled_part(package)
+    )
+
+
+def lacks_compiled_part(package: Path) -> bool:
+    """Return whether a folder with binding.gyp is a package that has not been compiled."""
+    return (
+        (package / "package.json").exists()
         and not any(package.rglob("*.node"))
         # These have it in a package for each system.
         and '"optionalDependencies"' not in read_text(package / "package.json")

@@ -62,8 +62,11 @@ class Project:
         return self.settings.get("tool", {}).get("tandem", {}).get("package") is True
 
 
-def read_project(folder: Path, boundary: Boundary | None = None) -> Project:
-    """Read a project folder. Raises `SourceError` for an unusable pyproject.toml, and `BoundaryError`."""
+def read_project(folder: Path, boundary: Boundary | None = None, package: bool | None = None) -> Project:
+    """Read a project folder. Raises `SourceError` for an unusable pyproject.toml, and `BoundaryError`.
+
+    `package`: the key of the catalog, which wins over the project's settings.
+    """
     file = folder / "pyproject.toml"
     if boundary:
         boundary.check(folder)
@@ -73,6 +76,8 @@ def read_project(folder: Path, boundary: Boundary | None = None) -> Project:
         settings = tomllib.loads(text)
     except tomllib.TOMLDecodeError as error:
         raise SourceError(f"{file}: {error}") from None
+    if package is not None:
+        settings.setdefault("tool", {}).setdefault("tandem", {})["package"] = package
     local = tuple(_local_folders(file, settings))
     assets = _assets_folder(file, settings)
     bundler = folder / assets if assets else None
@@ -130,17 +135,19 @@ def read_site(folder: Path) -> list[str]:
     return selected(folder, Rules(made_by_npm, folder, left_out_at_top=()))
 
 
-def with_local(folder: Path, locked: Iterable[Path] = (), boundary: Boundary | None = None) -> list[Project]:
+def with_local(
+    folder: Path, locked: Iterable[Path] = (), boundary: Boundary | None = None, package: bool | None = None
+) -> list[Project]:
     """Return a project, the projects that it names as local, and theirs, each once; itself first.
 
-    `locked`: further local projects, which its lock names.
+    `locked`: further local projects, which its lock names. `package`: for the first one, see `read_project`.
     """
     found: dict[Path, Project] = {}
     todo = [folder.resolve(), *locked]
     while todo:
         current = todo.pop(0)
         if current not in found:
-            found[current] = read_project(current, boundary)
+            found[current] = read_project(current, boundary, None if found else package)
             todo += [path.resolve() for path in found[current].local]
     return list(found.values())
 

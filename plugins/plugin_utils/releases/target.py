@@ -17,6 +17,7 @@ from packaging.utils import parse_wheel_filename
 
 # Debian 13: glibc 2.41. Wheels of every manylinux up to it run there.
 GLIBC_MINOR = 41
+NODE = "20.19.2"  # Debian 13's
 OLDEST_GLIBC_MINOR = 5
 LEGACY_MANYLINUX = {17: "manylinux2014", 12: "manylinux2010", 5: "manylinux1"}
 

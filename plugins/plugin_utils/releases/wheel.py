@@ -6,9 +6,10 @@ from __future__ import annotations
 
 import configparser
 import hashlib
+import json
 import re
 import zipfile
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import asdict, dataclass
 from email.parser import HeaderParser
 from pathlib import Path
@@ -20,6 +21,7 @@ from packaging.utils import canonicalize_name, parse_wheel_filename
 from .target import Target
 
 SCRIPT_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
+NEWEST_PATCH = 99
 ENTRY_POINT = re.compile(r"([\w.]+):([\w.]+)")
 
 
@@ -44,7 +46,18 @@ class Wheel:
 def identify(path: Path) -> Wheel:
     """Return what a wheel file is; reads the whole file once for its hash."""
     name, version, _, _ = parse_wheel_filename(path.name)
-    return Wheel(name, str(version), path.name, hashlib.sha256(path.read_bytes()).hexdigest())
+    return Wheel(name, str(version), path.name, digest_of(path))
+
+
+def digest_of(path: Path) -> str:
+    """Return the SHA-256 of a file."""
+    with path.open("rb") as file:
+        return hashlib.file_digest(file, "sha256").hexdigest()
+
+
+def key_of(*facts: object) -> str:
+    """Return a hash of plain data, which has the form of a file's."""
+    return hashlib.sha256(json.dumps(facts, sort_keys=True).encode()).hexdigest()
 
 
 @dataclass(frozen=True)
@@ -57,7 +70,8 @@ class Metadata:
 
     def runs_with(self, target: Target) -> bool:
         """Return whether it supports the hosts' Python."""
-        return SpecifierSet(self.requires_python).contains(f"{target.python}.0")
+        allowed = SpecifierSet(self.requires_python)
+        return any(f"{target.python}.{patch}" in allowed for patch in (0, NEWEST_PATCH))
 
 
 def read_metadata(path: Path) -> Metadata:
@@ -73,11 +87,12 @@ def read_metadata(path: Path) -> Metadata:
     return Metadata(
         requires=tuple(Requirement(line) for line in headers.get_all("Requires-Dist", [])),
         requires_python=str(headers.get("Requires-Python", "")),
-        scripts=_console_scripts(path, text),
+        scripts=console_scripts(path, text),
     )
 
 
-def _console_scripts(path: Path, text: str) -> dict[str, str]:
+def console_scripts(path: Path, text: str) -> dict[str, str]:
+    """Return the console scripts in the entry_points.txt of a package. Raises `WheelError`."""
     parser = configparser.RawConfigParser(delimiters=("=",))
     parser.optionxform = str  # type: ignore[assignment, method-assign]
     parser.read_string(text)
@@ -93,7 +108,10 @@ def _console_scripts(path: Path, text: str) -> dict[str, str]:
 
 
 def missing(
-    wheels: dict[str, tuple[str, Metadata]], roots: Iterable[Requirement], target: Target
+    wheels: dict[str, tuple[str, Metadata]],
+    roots: Iterable[Requirement],
+    target: Target,
+    left_out: Collection[str] = (),
 ) -> list[str]:
     """Return what the roots need on the hosts, directly or not, and the wheels do not bring.
 
@@ -105,6 +123,8 @@ def missing(
     while todo:
         requirement, wanted_by = todo.pop()
         name, extras = canonicalize_name(requirement.name), frozenset(requirement.extras)
+        if name in left_out:
+            continue
         if name not in wheels:
             problems[f"{_plain(requirement)} (needed by {wanted_by})"] = None
             continue

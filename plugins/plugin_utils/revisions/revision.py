@@ -11,19 +11,23 @@ from __future__ import annotations
 
 import hashlib
 import json
+import posixpath
 import re
 import shlex
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from ...module_utils.services import programs
+from ...module_utils.services.environment_files import environment_text
+from ..model.database_references import with_database
 from ..model.env_files import no_variables, read_env_file
 from ..model.environments import combined, fixed, with_secrets, without_unknown_secrets
 from ..model.references import Lookup
+from ..releases.runtimes import SYSTEM_CERTIFICATES
 from . import images, supervised, timers
 
 RUNNER = "timer_runner"  # a package in /opt/tandem/lib
-SERVICES = "/opt/tandem/services"
 SETTINGS = "/etc/tandem/services"
 ID_LENGTH = 12
 INSTANCE_VARIABLES = ("${PORT}", "${INSTANCE}")  # what a command can contain
@@ -47,12 +51,6 @@ def parse_environment(
         problem = found.problems[0]
         raise RevisionError(f"{path}:{problem.line}: {problem.what}. Next: {problem.fix}")
     return found.values
-
-
-def environment_text(values: Mapping[str, str]) -> str:
-    """Return an EnvironmentFile, in which nothing is expanded (systemd.exec: quotes and backslashes only)."""
-    quoted = {name: re.sub(r'([\\"`$])', r"\\\1", value) for name, value in values.items()}
-    return "".join(f'{name}="{quoted[name]}"\n' for name in sorted(quoted))
 
 
 def exec_line(words: list[str]) -> str:
@@ -118,22 +116,18 @@ def program(words: list[str], release: Mapping[str, Any], key: str) -> list[str]
     """
     if image := release.get("image"):
         return images.program(words, image)
-    first, *others = words
-    if first.startswith("/"):
-        return words
-    names = {**release["scripts"], **release.get("programs", {})}
-    if first not in names:
-        known = ", ".join(sorted(names)) or "none"
+    found = programs.found(words, release)
+    if found is None:
         how = (
-            "write one of them, or an absolute path, as in /usr/bin/node"
+            "write one of them, python, node, sh, or an absolute path"
             if "programs" in release
             else "add it to [project.scripts], or add its package to the lock file"
         )
         raise RevisionError(
-            f"{release['service']}: {key} starts with '{first}', which is no console script of the release "
-            f"(it has: {known}). Next: {how}"
+            f"{release['service']}: {key} starts with '{words[0]}', which is no console script of the release "
+            f"(it has: {', '.join(programs.names(release)) or 'none'}). Next: {how}"
         )
-    return [f"{SERVICES}/{release['service']}/releases/{release['id']}/bin/{first}", *others]
+    return found
 
 
 @dataclass(frozen=True)
@@ -197,10 +191,11 @@ class Inputs:
 
     def _runner(self, module: str, plan: str) -> list[str]:
         """Return the command of one of the platform's own programs, which starts the entry's command."""
-        start = (
-            images.python(str(self.release["machine"])) if self.image else ["/usr/bin/python3", "-s", "-m"]
-        )
-        return [*start, module, plan]
+        if self.image:
+            return [*images.python(str(self.release["machine"])), module, plan]
+        # The packages of a release for another Python would hide Debian's driver for Postgres.
+        options = ["-IBc", images.RUN_MODULE] if "runtimes" in self.release else ["-s", "-m"]
+        return ["/usr/bin/python3", *options, module, plan]
 
     def environment(self) -> dict[str, str]:
         """Return the whole environment of the processes."""
@@ -215,14 +210,20 @@ class Inputs:
 
     def _environment(self, defaults: Mapping[str, str], credentials: Mapping[str, str]) -> dict[str, str]:
         own = {name: str(value) for name, value in self.view["environment"].items()}
+        url = defaults.get("DATABASE_URL", "")
         if self.image:
             defaults = {**self.image["environment"], **defaults}
+        if runtimes := self.release.get("runtimes"):
+            certificates = {"NODE_EXTRA_CA_CERTS": SYSTEM_CERTIFICATES} if "node" in runtimes else {}
+            defaults = {"PATH": programs.search_path(self.release), **certificates, **defaults}
         first = fixed(own, self.view["port"])
         files: dict[str, str] = {}
         for path, text in self.env_files.items():
             files |= parse_environment(text, path, first.get, {**defaults, **files})
         files = without_unknown_secrets(files, credentials)
-        return with_secrets(combined(own, files, defaults, self.view["port"]), credentials)
+        return with_secrets(
+            with_database(combined(own, files, defaults, self.view["port"]), url), credentials
+        )
 
     @property
     def supervised(self) -> bool:
@@ -264,12 +265,18 @@ class Inputs:
 
     @property
     def _release_folder(self) -> str:
-        return f"{SERVICES}/{self.release['service']}/releases/{self.release['id']}"
+        return programs.folder(self.release)
+
+    def _in_app(self, path: str) -> str:
+        """Return a path that can be relative to the app's folder as an absolute one."""
+        return posixpath.join(self._release_folder, "site", path)
 
     @property
     def _work_folder(self) -> str:
         if self.image:
             return str(self.image["folder"])
+        if self.view.get("working_dir"):
+            return self._in_app(self.view["working_dir"])
         # Programs that are no Python packages find their files by relative paths.
         return f"{self._release_folder}/site" if "programs" in self.release else self._release_folder
 
@@ -291,12 +298,17 @@ class Inputs:
             "lease_seconds": self.times.lease if self.is_for_one_host else None,
             "restart": restart_settings(str(self.view["restart"])),
             "logging": log_settings(self.view["logging"]),
-            "volumes": [volume(text) for text in self.view["volumes"]],
+            "volumes": [
+                one | {"target": self._in_app(one["target"])} for one in map(volume, self.view["volumes"])
+            ],
+            "writable": [self._in_app(folder) for folder in self.view.get("writable", ())],
+            "has_runtime": "runtimes" in self.release,
             "credentials": sorted(self.credentials),
             "image": images.unit(self.view, self.image, str(self.release["machine"])) if self.image else None,
             "paths": {
                 "release": self._release_folder,
                 "work": self._work_folder,
+                "imports": programs.import_path(self.release, self.view.get("working_dir")),
                 "revision": f"{self.folder}/revisions/{revision}",
                 "migration": f"{self.folder}/migration",
             },
@@ -389,7 +401,7 @@ def expected(inputs: Inputs, revision: str) -> dict[str, Any]:
         "database": database["name"] if database and not view.get("release_of") else None,
         "migrates": migrates(view),
         "volumes": list(view["volumes"]),
-        "packages": list(view["packages"]),
+        "packages": [*view["packages"], *inputs.release.get("packages", ())],
         **({"image_created": inputs.image["created"]} if inputs.image else {}),
     }
 

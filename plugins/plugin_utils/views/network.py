@@ -21,6 +21,7 @@ from ..model.leases import takes_platform_lease
 from ..model.networks import INTERNET, LOOPBACK, METADATA, PRIVATE, Network, destination, is_metadata, parsed
 from ..model.service import Service
 from ..model.service_links import local_services
+from ..model.service_names import build_user, unix_user
 
 # Ports that the kernel gives to listeners without a number, such as those between a program's own processes.
 FIRST_FREE_PORT, LAST_FREE_PORT = 32768, 60999
@@ -94,19 +95,29 @@ def isolation_view(host: Host, model: Model) -> dict[str, Any]:
         "taken_ports": _taken(model),
         "services": [
             {
-                "user": f"svc-{name}",
-                "rules": [
-                    {"to": target.name, **rule.view()}
-                    for target in [
-                        *_own(name, model.catalog.services[name]),
-                        *_allowed(name, model.catalog.services[name], targets, model, host),
-                    ]
-                    for rule in target.rules
-                ],
+                "user": user,
+                "rules": [{"to": one.name, **rule.view()} for one in allowed for rule in one.rules],
             }
-            for name in local_services(host, model.catalog, model.inventory)
+            for user, allowed in _by_user(host, targets, model).items()
         ],
     }
+
+
+def _by_user(host: Host, targets: dict[str, Target], model: Model) -> dict[str, list[Target]]:
+    """Return what the Unix users of a host's services, and those of their builds, may connect to."""
+    found: dict[str, list[Target]] = {}
+    for name in local_services(host, model.catalog, model.inventory):
+        service = model.catalog.services[name]
+        allowed = {
+            unix_user(name, service): [*_own(name, service), *_allowed(name, service, targets, model, host)]
+        }
+        if service.build and service.build.network:
+            declared = [_declared(text) for text in service.connects if text != INTERNET]
+            allowed[build_user(name)] = [_internet(model, host), *declared]
+        for user, listed in allowed.items():
+            known = found.setdefault(user, [])
+            known += [target for target in listed if target not in known]
+    return found
 
 
 def _addresses(host: Host, model: Model) -> list[str]:

@@ -13,6 +13,7 @@ from ..model.names import example
 from ..model.project_files import absolute
 from ..model.service import PYTHON, source_kind
 from ..model.settings import Platform
+from .releases import release_settings
 
 
 def apps_view(catalog: Catalog, platform: Platform) -> list[dict[str, Any]]:
@@ -26,7 +27,8 @@ def apps_view(catalog: Catalog, platform: Platform) -> list[dict[str, Any]]:
             continue
         kind = "site" if service.static else source_kind(service.app)
         source = absolute(platform.project_dir, service.app)
-        apps.append({"service": name, "source_kind": kind, "source": source, "python": PYTHON})
+        app = {"service": name, "source_kind": kind, "source": source, "python": service.python or PYTHON}
+        apps.append(app if service.static else app | {"settings": release_settings(name, catalog, platform)})
     return apps
 
 

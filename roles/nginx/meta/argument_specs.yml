@@ -126,6 +126,30 @@ argument_specs:
                     description: Whether a folder C(/static/) belongs to it, beside the static files of services.
                     type: bool
                     required: true
+          files: &files
+            description: Paths at which files are served.
+            type: list
+            elements: dict
+            default: []
+            options:
+              path:
+                description: With a slash at both ends.
+                type: str
+                required: true
+              service:
+                description: Whose static files they are. M(tandem.platform.static_files) installs them.
+                type: str
+              folder:
+                description: Instead of a service, the folder with uploads.
+                type: str
+              volume:
+                description: The volume that has this folder. Below it, links are not followed.
+                type: str
+          uploads:
+            description: The folders with uploads, for M(tandem.platform.upload_folders).
+            type: list
+            elements: dict
+            default: []
           sites:
             description: Static sites by name, each with a hash of its settings.
             type: dict
@@ -140,6 +164,7 @@ argument_specs:
                 description: The host name.
                 type: str
                 required: true
+              files: *files
               certificate:
                 description: The wildcard whose certificate from a public CA it uses. Default is its own.
                 type: str

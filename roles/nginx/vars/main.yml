@@ -6,16 +6,37 @@ __nginx_maintenance_file: /etc/nginx/tandem/maintenance
 __nginx_servers: >-
   {%- set servers = [] -%}
   {%- for names in nginx_site.public_names | batch(1 if nginx_acme else nginx_site.public_names | length) -%}
-  {%- set _ = servers.append({'names': names, 'locations': nginx_site.locations}) -%}
+  {%- set _ = servers.append({'names': names, 'locations': nginx_site.locations, 'files': nginx_site.files | default([])}) -%}
   {%- endfor -%}
   {%- for host in nginx_site.virtual_hosts | default([]) -%}
-  {%- set _ = servers.append({'names': [host.name], 'locations': host.locations, 'certificate': host.certificate | default(host.name)}) -%}
+  {%- set _ = servers.append({'names': [host.name], 'locations': host.locations, 'files': host.files | default([]),
+                              'certificate': host.certificate | default(host.name)}) -%}
   {%- endfor -%}
   {{ servers }}
 # In /run: an edge that was drained for a reboot is in use again after it.
 __nginx_drain_file: /run/tandem-edge-drained
 __nginx_sites_path: /.well-known/tandem/sites/
 __nginx_sites_directory: /var/lib/tandem/sites
+__nginx_files_directory: /var/lib/tandem/files
+# Uploads of other types are downloads.
+__nginx_upload_types:
+  application/pdf: pdf
+  audio/mpeg: mp3
+  audio/ogg: oga ogg opus
+  audio/wav: wav
+  audio/x-m4a: m4a
+  image/avif: avif
+  image/gif: gif
+  image/jpeg: jpeg jpg
+  image/png: png
+  image/svg+xml: svg
+  image/webp: webp
+  image/x-icon: ico
+  text/plain: txt
+  text/vtt: vtt
+  video/mp4: m4v mp4
+  video/quicktime: mov
+  video/webm: webm
 __nginx_errors_path: /.well-known/tandem/errors/
 __nginx_errors_directory: /etc/nginx/tandem/errors
 # Compressed types in addition to text/html, which NGINX always compresses.

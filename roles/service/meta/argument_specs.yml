@@ -89,6 +89,17 @@ argument_specs:
         description: Seconds after the scheduled time in which the run of a timer may start, unless the catalog contains C(missed=run).
         type: int
         default: 300
+  build:
+    short_description: Build dependencies without a wheel, and run the build commands of releases
+    description:
+      - Before C(main), and before the static files are deployed. One host builds for all.
+    options:
+      service_releases: *releases
+      service_builds:
+        description: Names of the services that this host builds.
+        type: list
+        elements: str
+        required: true
   rollback:
     short_description: Deploy releases that are on the host, without migrations
     description:

@@ -7,7 +7,8 @@
 # policy_rc_d: no service of a package starts when it is installed.
 - name: Install the Debian packages of the services
   tandem.platform.packages:
-    names: "{{ (service_list | map(attribute='packages', default=[]) | flatten + __service_lease_packages) | unique }}"
+    names: >-
+      {{ (service_list | map(attribute='packages', default=[]) | flatten + __service_release_packages + __service_lease_packages) | unique }}
     policy_rc_d: 101
 
 - name: Install the releases

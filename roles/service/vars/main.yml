@@ -4,10 +4,12 @@ __service_released: >-
   {{ service_list | map(attribute='release_of', default='') | zip(service_list | map(attribute='name'))
      | map('select') | map('first') | unique }}
 
-# What takes a lease in the platform's database must not depend on the release's own driver, and images have none.
+# Leases and the record of migrations must not depend on the release's own driver: many releases have none.
 __service_lease_packages: >-
   {{ ['python3-psycopg2'] if service_list | map(attribute='lease', default=none) | select | list
-     or service_list | selectattr('image', 'defined') | selectattr('database') | list else [] }}
+     or service_list | selectattr('database') | list else [] }}
+
+__service_release_packages: "{{ __service_released | map('extract', service_releases) | map(attribute='packages', default=[]) | flatten }}"
 
 # Services accept internal calls without a token until this file exists.
 __service_token_marker: /etc/tandem/internal_tokens_required

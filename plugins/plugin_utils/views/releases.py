@@ -1,0 +1,70 @@
+# Copyright The Tandem authors
+# SPDX-License-Identifier: Apache-2.0
+"""What the catalog says about the release of a service (releases/settings.py), and the variables of its build."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+from ..model.catalog import Catalog
+from ..model.image_rules import commands
+from ..model.project_files import absolute
+from ..model.secret_references import reference
+from ..model.service import Service, mounts
+from ..model.service_links import called_urls
+from ..model.service_names import (
+    REPLACEABLE_NAMES,
+    derived_names,
+    own_environment,
+    replaceable_names,
+)
+from ..model.settings import Platform
+
+RUNTIMES = "runtimes"  # the folder with their locks
+NOWHERE = "127.0.0.1:9"  # the port of the discard protocol
+NUMBER = re.compile(r"_(S|MS|PORT|POOL)$")
+
+
+def release_settings(name: str, catalog: Catalog, platform: Platform) -> dict[str, Any]:
+    """Return the settings of a service's release; those that the catalog does not have are left out."""
+    service, family = catalog.services[name], catalog.processes(name).values()
+    folders = {path for entry in family for path in (*(one.target for one in mounts(entry)), *entry.writable)}
+    settings: dict[str, Any] = {
+        "python": service.python,
+        "node": service.node,
+        "working_dir": service.working_dir,
+        "files": {target: absolute(platform.project_dir, path) for target, path in service.files.items()},
+        "static_files": service.static_files,
+        "folders": sorted(folders),
+        "build": service.build.model_dump() if service.build else None,
+        "programs": sorted(
+            {words[0] for entry in family for _, words in commands(entry)}
+            | ({"gunicorn"} if service.serves_wsgi else set())
+        ),
+        "variables": _variables(name, service, catalog, platform),
+        "locks": absolute(platform.project_dir, RUNTIMES),
+    }
+    chosen = {} if service.package is None else {"package": service.package}
+    return {key: value for key, value in settings.items() if value} | chosen
+
+
+def _variables(name: str, service: Service, catalog: Catalog, platform: Platform) -> dict[str, Any]:
+    """Return the sources of a build's variables. Those of the platform are the same on all hosts, and lead nowhere."""
+    database = service.database.name if service.database else ""
+    url = f"postgresql://{database}:{reference('database_password')}@{NOWHERE}/{database}?sslmode=disable"
+    dsn = f"host=127.0.0.1 port=9 dbname={database} user={database}"
+    known = {
+        **{"SERVICE_NAME": name, "PLATFORM": platform.name, **called_urls(service, catalog)},
+        **{"DATABASE_URL": url, "DATABASE_READ_URL": url, "DATABASE_DSN": dsn, "DATABASE_READ_DSN": dsn},
+        **{"BROKER_URL": f"amqp://{NOWHERE}/", "CACHE_URL": f"redis://{NOWHERE}/0"},
+        **{"AWS_ENDPOINT_URL_S3": f"https://{NOWHERE}", "BROKER_CONSUMES": "", "BROKER_PUBLISHES": ""},
+    }
+    of_bucket = [one for one in REPLACEABLE_NAMES if one.startswith(("AWS_", "BUCKET_"))]
+    names = {*derived_names(service), *replaceable_names(service), *(of_bucket if service.bucket else ())}
+    return {
+        "platform": {one: known.get(one, "1" if NUMBER.search(one) else "build") for one in sorted(names)},
+        "own": own_environment(service),
+        "env_files": [absolute(platform.project_dir, path) for path in service.env_file],
+        "port": service.port,
+    }
