@@ -27,6 +27,7 @@ nav:
       - docs/architecture.md
   - Deploy and operate services:
       - docs/services.md
+      - docs/builds.md
       - docs/images.md
       - docs/pipeline.md
       - docs/staging.md

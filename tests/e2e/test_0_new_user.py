@@ -8,6 +8,7 @@ from urllib.parse import urlencode
 import pytest
 import yaml
 
+from tests.support import gallery
 from tests.support.code_blocks import code_blocks
 from tests.support.controller import Controller, clone
 from tests.support.hosts import EDGES, of
@@ -47,10 +48,11 @@ def releases(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def one_host(user, lab, releases):
-    """The platform that the README's commands create on the first host; returns their runs."""
+    """The platform that the README's commands create on the first host, with a project from Heroku; returns their runs."""
     deploy = user.create_platform(user.source, NAME, user.hosts[0], lab.env()["ssh"]["user"])
     settings = user.home / "shop/inventory/group_vars/all/platform.yml"
     settings.write_text(f"{settings.read_text()}platform_logs: {{releases_url: '{releases[1]}'}}\n")
+    gallery.add(user, user.home / "shop")
     return user.follow(deploy)
 
 
@@ -85,6 +87,14 @@ def test_the_first_application_answers(lab, one_host):
         print(f"{run.seconds:.0f} s")
     (commands,) = code_blocks(PAGE, "Flask")
     assert all("It works" in answer for answer in ask(lab, commands, EDGES[:1]))
+
+
+def test_a_project_from_heroku_runs_unchanged(lab, user, one_host):
+    client = gallery.browser(lab, user)
+    expected = {"python": "3.13", "rhyme": "in Python", "releases": 1, "settings": "of the inventory"}
+    assert client.ask("GET", "/").json() == expected
+    gallery.check_static_files(client)
+    gallery.check_uploads(client)
 
 
 def test_no_write_fails_while_the_platform_grows(user, growth):

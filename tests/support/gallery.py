@@ -1,0 +1,76 @@
+"""Add the project `gallery` of projects.py to a user's platform, and ask it what its habits have become."""
+
+import time
+
+import yaml
+
+from tests.support import projects
+from tests.support.shop import Browser
+
+NAME = "gallery.example.org"
+CATALOG = "inventory/group_vars/all/services.yml"
+YEAR = "public, max-age=31536000, immutable"
+
+
+def change(folder, edit):
+    """Let a function change the catalog of an inventory's folder."""
+    catalog = yaml.safe_load((folder / CATALOG).read_text())
+    edit(catalog["services"])
+    (folder / CATALOG).write_text(yaml.safe_dump(catalog, sort_keys=False))
+
+
+def own_name(entry, name):
+    """Give a service a host name instead of a route."""
+    entry |= {"hostnames": [name], "routes": ["/"]}
+    entry.pop("strip_prefix", None)
+
+
+def add(user, folder, **options):
+    """Write the project, and its entry into the inventory in a folder."""
+    user.tandem("new", str(folder), "--app", str(projects.gallery(user.home / "gallery", **options)))
+
+    def complete(services):
+        projects.complete_gallery(services["gallery"], folder)
+        own_name(services["gallery"], NAME)
+
+    change(folder, complete)
+
+
+def browser(lab, user, name=NAME):
+    found = Browser(lab, lab.env()["edges"][0], name)
+    found.trust((user.folder / "inventory/.secrets/ca/ca.pem").read_text())
+    return found
+
+
+def check_static_files(client):
+    plain, hashed = (client.ask("GET", f"/static/{name}") for name in ("site.css", "site.0123456789ab.css"))
+    assert (plain.text, plain.headers["cache-control"], hashed.headers["cache-control"]) == (
+        "h1 {}",
+        "no-cache",
+        YEAR,
+    )
+    assert client.ask("GET", "/static/dynamic.css").text == "of the service"
+    build = client.ask("GET", "/static/build.json").json()
+    variables = build["variables"]
+    assert (build["network"], variables["THEME"]) == (False, "dark")
+    assert all(variables[name].startswith("Placeholder") for name in ("MAIL", "DB_PASSWORD"))
+
+
+def check_uploads(client):
+    assert client.ask("GET", "/media/released.txt").text == "released"  # of the migration
+    page = "<script>alert(1)</script>"
+    for name, kind in (
+        ("a.html", "application/octet-stream"),
+        ("a.js", "application/octet-stream"),
+        ("a.svg", "image/svg+xml"),
+    ):
+        assert client.ask("PUT", f"/upload/{name}", data=page).text == "stored"
+        answer = client.ask("GET", f"/media/{name}")
+        assert (answer.text, answer.headers["content-type"]) == (page, kind)
+        assert answer.headers["content-security-policy"].startswith("sandbox;")
+        assert answer.headers["x-content-type-options"] == "nosniff"
+    deadline = time.monotonic() + 30
+    while (counted := client.ask("GET", "/media/a.svg.txt")).status == 404 and time.monotonic() < deadline:
+        time.sleep(0.5)
+    assert counted.text == f"{len(page)} bytes"  # of the worker
+    assert [client.ask("GET", f"/media/{path}").status for path in ("", "missing.png")] == [404, 404]
