@@ -6,6 +6,5 @@ services:
     instances: 2
     port: 5220
     routes: [/greeter/]
-    command: [/usr/bin/node, server.js]
-    packages: [nodejs]
-    jit: true
+    node: 20
+    command: [node, server.js]

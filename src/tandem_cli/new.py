@@ -6,6 +6,7 @@ import os
 import re
 import sys
 from collections.abc import Callable, Iterable, Sequence
+from functools import partial
 from pathlib import Path
 
 import click
@@ -53,23 +54,23 @@ def optional(
     return lambda _, __, value: None if value is None else check(value)
 
 
-def application(value: str, groups: Sequence[str] | None = None) -> Application | None:
-    """Read an application; an empty value is none. With `groups` of dependencies, its packages are locked again."""
+def application(value: str, folder: Path, groups: Sequence[str] | None = None) -> Application | None:
+    """Read an application for the inventory in a folder; an empty value is none. With `groups`, it is locked again."""
     try:
         try:
             return read_application(Path(value), groups) if value else None
         except NotLocked as error:
-            lock_packages(error.command, error.folder, click.get_current_context().params["folder"] / SECRETS)
+            lock_packages(error.command, error.folder, folder / SECRETS)
             return read_application(Path(value))
     except NotReady as error:
         steps = [f"  {number}. {step}" for number, step in enumerate(error.steps, start=1)]
         raise click.UsageError("\n".join([f"{value} can't be deployed yet. Next:", *steps])) from None
 
 
-def read_all(apps: Iterable[str], groups: Sequence[str] | None) -> list[Application]:
+def read_all(apps: Iterable[str], folder: Path, groups: Sequence[str] | None) -> list[Application]:
     """Read the applications that options name."""
     try:
-        return [found for app in apps if (found := application(app, groups))]
+        return [found for app in apps if (found := application(app, folder, groups))]
     except click.UsageError as error:
         raise click.ClickException(f"{error.message}\nThen run the same command again.") from None
 
@@ -256,7 +257,7 @@ def new(
     user: str | None,
 ) -> None:
     """Create an inventory and a service catalog in FOLDER, or add applications to them, and validate them."""
-    applications = read_all(apps, groups or None)
+    applications = read_all(apps, folder, groups or None)
     if not (folder / HOSTS).exists() or not (folder / PLATFORM).exists():
         name = name or click.prompt("Public name of your services", value_proc=domain_name)
         hosts = hosts or click.prompt(
@@ -271,7 +272,8 @@ def new(
             warn_if_outside(operators, hosts)
         if not apps:
             question = "Folder of your first application (empty: none yet)"
-            found = click.prompt(question, default="", show_default=False, value_proc=application)
+            read = partial(application, folder=folder, groups=groups or None)
+            found = click.prompt(question, default="", show_default=False, value_proc=read)
             applications = [found] if found else []
     elif operators:
         compare_operators(folder / PLATFORM, operators)

@@ -19,7 +19,7 @@ NOT_NEEDED = re.compile(
     r"^(exec|cross-env|npx( -y| --yes)?|(pnpm|npm) exec|(uv|poetry|pipenv) run)\s+|\s--env-file(-if-exists)?[= ]\S+"
 )
 OF_SHELL = re.compile(r"[|&;<>`*]|\$(?!\{PORT\})")
-STEP = re.compile(r"""(?:[^;&'"]|&(?!&)|'[^']*'|"[^"]*"|['"])+""")
+STEP = re.compile(r"""(?:[^;&'"]|(?<!&)&(?!&)|'[^']*'|"[^"]*"|['"])+""")
 SCRIPT = re.compile(r"(?:npm|pnpm|yarn) (?:run(?:-script)? )?(?P<name>[\w:.-]+)(?: --)?(?P<arguments> .*)?")
 # They write files, which only a build can.
 OF_BUILD = re.compile(r"\b(build|collectstatic|compile|compilemessages|compress|generate|tsc)\b")

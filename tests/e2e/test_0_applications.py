@@ -23,7 +23,12 @@ FONT_HOSTS = ("fonts.googleapis.com", "fonts.gstatic.com")
 FONTS = """
 import http.server, ssl, sys
 
-CSS = b"/* latin */\\n@font-face {\\n  font-family: 'Geist';\\n  src: url(https://fonts.gstatic.com/s/a.woff2) format('woff2');\\n}\\n"
+CSS = b'''/* latin */
+@font-face {
+  font-family: 'Geist';
+  src: url(https://fonts.gstatic.com/s/a.woff2) format('woff2');
+}
+'''
 
 class Fonts(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
@@ -112,7 +117,8 @@ def test_a_project_from_heroku_gets_its_python_and_its_extensions(lab, user, dep
     assert re.search(
         r"deployed, python 3\.14\.\d+ of \d{4}-\d\d-\d\d, \d+ days? old", user.tandem("releases").shown
     )
-    program = "import ssl, zoneinfo; print(ssl.create_default_context().cert_store_stats()['x509'] > 100, zoneinfo.ZoneInfo('Asia/Tokyo'))"
+    program = "import ssl, zoneinfo; trusted = ssl.create_default_context().get_ca_certs(); "
+    program += "print(len(trusted) > 100, zoneinfo.ZoneInfo('Asia/Tokyo'))"
     assert "True Asia/Tokyo" in user.tandem("run", "gallery", "python", "-c", program).shown
 
 

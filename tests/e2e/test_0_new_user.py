@@ -48,7 +48,7 @@ def releases(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def one_host(user, lab, releases):
-    """The platform that the README's commands create on the first host, with a project from Heroku; returns their runs."""
+    """The README's platform on the first host, with a project from Heroku; returns the runs of its commands."""
     deploy = user.create_platform(user.source, NAME, user.hosts[0], lab.env()["ssh"]["user"])
     settings = user.home / "shop/inventory/group_vars/all/platform.yml"
     settings.write_text(f"{settings.read_text()}platform_logs: {{releases_url: '{releases[1]}'}}\n")

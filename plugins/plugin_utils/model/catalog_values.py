@@ -114,8 +114,8 @@ def _volume(value: str) -> str:
     if not sound or mode not in {"", "ro", "rw"} or re.search(r"[\s%\\\"']", value):
         raise wrong(
             f"{value!r} is not a volume",
-            'write "/host/path:/path", or "/host/path:media" for a folder of the app, without spaces, with ":ro", '
-            '":rw" or ":rw,backup" after it',
+            'write "/host/path:/path", or "/host/path:media" for a folder of the app; the first path is absolute. '
+            'Both are without spaces, with ":ro", ":rw" or ":rw,backup" after them',
         )
     if not target.startswith("/"):
         target = inner_path(target)

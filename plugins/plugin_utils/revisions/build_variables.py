@@ -34,7 +34,9 @@ def build_variables(
     """
     platform, port = sources["platform"], sources["port"]
     defaults = {name: value for name, value in platform.items() if name in REPLACEABLE_NAMES}
-    own = {name: value for name, value in platform.items() if name not in defaults} | dict(sources["own"])
+    own = {name: value for name, value in platform.items() if name not in defaults} | dict(
+        sources["environment"]
+    )
     files: dict[str, str] = {}
     for path, text in env_files.items():
         found = parse_environment(text, path, fixed(own, port).get, {**defaults, **files})

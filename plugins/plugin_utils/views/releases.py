@@ -64,7 +64,7 @@ def _variables(name: str, service: Service, catalog: Catalog, platform: Platform
     names = {*derived_names(service), *replaceable_names(service), *(of_bucket if service.bucket else ())}
     return {
         "platform": {one: known.get(one, "1" if NUMBER.search(one) else "build") for one in sorted(names)},
-        "own": own_environment(service),
+        "environment": own_environment(service),
         "env_files": [absolute(platform.project_dir, path) for path in service.env_file],
         "port": service.port,
     }

@@ -211,7 +211,7 @@ def test_a_second_attempt_continues(shop, tmp_path, monkeypatch):
 
 
 def test_packages_are_locked(tmp_path, monkeypatch):
-    uv = '#!/bin/sh\nwhile [ "$1" != -o ]; do shift; done\nsed "s/$/==1/" > "$2"\n'
+    uv = '#!/bin/sh\nwhile [ "$1" != -o ]; do shift; done\necho flask==1 > "$2"\n'
     (tmp_path / "uv").write_text(uv)
     (tmp_path / "uv").chmod(0o755)
     (tmp_path / "app").mkdir()
@@ -219,10 +219,10 @@ def test_packages_are_locked(tmp_path, monkeypatch):
     (tmp_path / "app/app.py").write_text("app = Flask(__name__)\n")
     monkeypatch.setenv("PATH", "/usr/bin:/bin")
     with pytest.raises(click.UsageError, match="pip install uv"):
-        new.application(str(tmp_path / "app"))
+        new.application(str(tmp_path / "app"), tmp_path)
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
-    assert new.application(str(tmp_path / "app")).keys == {"wsgi": "app:app"}
-    assert (tmp_path / "app/requirements.lock").read_text() == "gunicorn==1\n"
+    assert new.application(str(tmp_path / "app"), tmp_path).keys["wsgi"] == "app:app"
+    assert (tmp_path / "app/requirements.lock").read_text() == "flask==1\n"
 
 
 def test_an_application_that_is_not_ready_changes_nothing(shop, tmp_path):

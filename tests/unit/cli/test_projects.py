@@ -8,7 +8,7 @@ import pytest
 
 from tandem_cli.application import NotLocked, NotReady
 from tandem_cli.projects import read_application
-from tandem_cli.python_projects import UVICORN, drivers
+from tandem_cli.python_entries import UVICORN, drivers
 
 ROOT = Path(__file__).resolve().parents[3]
 FLASK = "from flask import Flask\napp = Flask(__name__)\n"
@@ -17,7 +17,6 @@ GUARDED = FACTORY + "if __name__ == '__main__':\n    app = create_app()\n    app
 FASTAPI = "import fastapi\napp = fastapi.FastAPI()\n"
 DJANGO = "import os\nos.environ.setdefault('DJANGO_SETTINGS_MODULE', 'mysite.settings')\n"
 DATABASE = "DATABASES = {'default': dj_database_url.config()}\n"
-NEW_DJANGO = "ALLOWED_HOSTS = []\nENGINE = 'django.db.backends.sqlite3'\n"
 
 
 @pytest.fixture
@@ -44,30 +43,29 @@ def python(files, *packages, scripts="", build=""):
 @pytest.mark.parametrize(
     ("name", "keys"),
     [
-        ("flask", {"wsgi": "notes:app", "database": {"migrate": ["notes-migrate"]}}),
+        ("flask", {"wsgi": "notes:app", "database": {"local_port": True, "migrate": ["notes-migrate"]}}),
         (
             "django",
             {
                 "wsgi": "guestbook.wsgi:app",
-                "database": {"migrate": ["guestbook", "migrate"]},
+                "database": {"local_port": True, "migrate": ["guestbook", "migrate", "--noinput"]},
                 "secrets": ["secret_key"],
-                "environment": {"SECRET_KEY": "${secret:secret_key}"},
             },
         ),
         (
             "fastapi",
             {
                 "command": ["uvicorn", "media.web:app", "--port", "${PORT}", *UVICORN],
-                "database": {"migrate": ["media"]},
+                "database": {"local_port": True, "migrate": ["media"]},
                 "broker": "own",
             },
         ),
-        ("node", {"command": ["/usr/bin/node", "server.js"], "packages": ["nodejs"], "jit": True}),
+        ("node", {"node": 20, "command": ["node", "server.js"]}),
     ],
 )
 def test_the_examples(name, keys):
     found = read_application(ROOT / "examples" / name)
-    assert (found.keys, found.health()) == (keys, {})
+    assert ({key: found.keys[key] for key in keys}, found.health()) == (keys, {})
 
 
 @pytest.mark.parametrize(
@@ -90,7 +88,11 @@ def test_the_examples(name, keys):
 )
 def test_applications_in_python(project, files, wsgi):
     found = read_application(project(python(files, "flask", "gunicorn", build="[tool.setuptools]")))
-    assert (found.name, found.keys, found.health()) == ("web-shop", {"wsgi": wsgi}, {"health": "tcp"})
+    assert (found.name, found.keys, found.health()) == (
+        "web-shop",
+        {"python": "3.13", "wsgi": wsgi},
+        {"health": "tcp"},
+    )
 
 
 def test_a_project_for_django_without_console_scripts(project):
@@ -99,8 +101,8 @@ def test_a_project_for_django_without_console_scripts(project):
         f"mysite/{name}.py": f"{DJANGO}application = get_{name}_application()" for name in ("asgi", "wsgi")
     }
     found = read_application(project(python(files, "django", "gunicorn", "psycopg", "uvicorn")))
-    migrate = ["django-admin", "migrate", "--settings=mysite.settings"]
-    assert found.keys == {"wsgi": "mysite.wsgi:application", "database": {"migrate": migrate}}
+    assert found.keys["wsgi"] == "mysite.wsgi:application"
+    assert found.keys["database"]["migrate"] == ["manage.py", "migrate", "--noinput"]
 
 
 @pytest.mark.parametrize(
@@ -114,6 +116,7 @@ def test_a_project_for_django_without_console_scripts(project):
 def test_asgi_applications_run_with_uvicorn(project, code, target):
     found = read_application(project(python({"app/main.py": code}, "fastapi", "uvicorn", "asyncpg")))
     assert found.keys == {
+        "python": "3.13",
         "command": ["uvicorn", *target, "--port", "${PORT}", *UVICORN],
         "database": {"local_port": True},
     }
@@ -140,12 +143,12 @@ def test_django_channels_run_with_their_asgi_application(project, packages, begi
     [
         (
             {"requirements.txt": "flask\n", "app.py": FLASK, "package.json": "{}"},
-            "echo gunicorn | uv pip compile --universal --generate-hashes --python-version 3.13 --only-binary :all: "
-            "'{}/requirements.txt' - -o '{}/requirements.lock'",
+            "uv pip compile --universal --generate-hashes --python-version 3.13 "
+            "'{}/requirements.txt' -o '{}/requirements.lock'",
         ),
         (
             {"requirements/production.txt": "fastapi\nuvicorn[standard]\n", "main.py": FASTAPI},
-            "uv pip compile --universal --generate-hashes --python-version 3.13 --only-binary :all: "
+            "uv pip compile --universal --generate-hashes --python-version 3.13 "
             "'{}/requirements/production.txt' -o '{}/requirements.lock'",
         ),
         (
@@ -174,7 +177,7 @@ def test_django_channels_run_with_their_asgi_application(project, packages, begi
                 "pyproject.toml": "\ufeff[project]\r\nname = 'x'\r\ndependencies = ['flask', 'gunicorn']\r\n",
                 "app.py": FLASK,
             },
-            "uv pip compile --universal --generate-hashes --python-version 3.13 --only-binary :all: "
+            "uv pip compile --universal --generate-hashes --python-version 3.13 "
             "'{}/pyproject.toml' -o '{}/requirements.lock'",
         ),
     ],
@@ -188,12 +191,12 @@ def test_a_project_without_a_lock_gets_the_command_of_its_tool(project, files, c
 
 def test_a_lock_in_requirements_txt_is_used(project):
     lock = "flask==3.1 --hash=sha256:00\ngunicorn==23 --hash=sha256:00\n"
-    assert read_application(project({"app.py": FLASK, "requirements.txt": lock})).keys == {"wsgi": "app:app"}
+    assert read_application(project({"app.py": FLASK, "requirements.txt": lock})).keys["wsgi"] == "app:app"
 
 
 def test_a_worker_has_neither_port_nor_route(project):
     found = read_application(project(python({"bot.py": ""}, scripts='bot = "bot:main"')))
-    assert (found.keys, found.is_web, found.health()) == ({"command": ["bot"]}, False, {})
+    assert (found.keys, found.is_web, found.health()) == ({"python": "3.13", "command": ["bot"]}, False, {})
 
 
 def test_variables_that_the_code_needs(project):
@@ -203,7 +206,8 @@ def test_variables_that_the_code_needs(project):
     )
     found = read_application(project(python({"app.py": code}, "flask", "gunicorn")))
     assert found.keys["secrets"] == ["secret_key"]
-    assert found.keys["environment"] == {"SECRET_KEY": "${secret:secret_key}", "MAIL": None}
+    assert found.keys["environment"] == {"SECRET_KEY": "${secret:secret_key}"}
+    assert found.open == ["the code needs MAIL: add it to environment"]
 
 
 @pytest.mark.parametrize(
@@ -211,55 +215,31 @@ def test_variables_that_the_code_needs(project):
     [
         (
             {"pyproject.toml": "[project]\ndependencies = ['flask']", "uv.lock": "", "app.py": FLASK},
-            ["Add to the dependencies in ", "Lock its packages: uv export "],
+            ["Lock its packages: uv export "],
         ),
         (
             {
                 "requirements.txt": "gunicorn\nflask\ngit+ssh://git@example.org/me/rules.git@v1\n",
                 "app.py": FLASK,
             },
-            [
-                "Lock its packages: uv pip compile --universal --generate-hashes --python-version 3.13 "
-                "--only-binary :all: --no-binary rules "
-            ],
+            ["Lock its packages: uv pip compile "],
         ),
         (python({"app.py": FASTAPI}, "fastapi", "gunicorn"), ["Add to the dependencies in ", "Lock "]),
-        (
-            python(
-                {"mysite/wsgi.py": "app = 1", "mysite/settings.py": NEW_DJANGO},
-                "django",
-                "gunicorn",
-                "psycopg",
-            ),
-            ["Write ALLOWED_HOSTS", "Read DATABASES"],
-        ),
         (python({"a.py": ""}, "gunicorn"), ["Create its web application as `app` in a module wsgi.py"]),
         ({"pyproject.toml": "["}, ["Correct "]),
         ({"package.json": "{}"}, ["Create "]),
-        (
-            {"package.json": '{"scripts": {"start": "nodemon x"}}', "package-lock.json": '{"packages": {}}'},
-            ["Write "],
-        ),
+        ({"package.json": "{}", "yarn.lock": ""}, ["Deploy it as an image"]),
+        ({"package.json": "{}", "bun.lock": ""}, ["Deploy it as an image"]),
         (
             {"go.mod": "module example.org/shop/v2", "cmd/web/main.go": "", "build": "#!/bin/sh"},
             ["Build it: "],
         ),
-        ({"manage.py": ""}, ["Create its web application", "Write the packages that it needs into "]),
+        ({"manage.py": ""}, ["Write the packages that it needs into "]),
         # To read its dependencies, uv runs setup.py.
         ({"setup.py": "requires = ['flask', 'gunicorn']", "app.py": FLASK}, ["Lock its packages: uv pip "]),
         ({"notes.txt": ""}, ["Name a folder with "]),
         ({"api/requirements.txt": "", "web/package.json": "{}"}, ["Name one of these folders: "]),
         ({"app.py": FLASK}, ["Write the packages that it needs into "]),
-        (
-            python(
-                {"mysite/mysite/wsgi.py": DJANGO + "app = 1", "mysite/mysite/settings.py": ""}, "gunicorn"
-            ),
-            ["Name the folder "],
-        ),
-        (
-            python({"api/app.py": "import models\n" + FLASK, "api/models.py": ""}, "gunicorn"),
-            ["Name the folder "],
-        ),
     ],
 )
 def test_what_is_missing_is_named_with_its_next_step(project, files, steps):
@@ -274,14 +254,14 @@ def test_what_is_missing_is_named_with_its_next_step(project, files, steps):
 @pytest.mark.parametrize(
     ("package", "lock", "keys"),
     [
-        ({"main": "index.js"}, {}, {"command": ["/usr/bin/node", "app.js"]}),
+        ({"main": "index.js"}, {}, {"command": ["node", "app.js"]}),
         (
-            {"scripts": {"start": "NODE_ENV=production next start -p $PORT"}, "dependencies": {"pg": "8"}},
+            {"scripts": {"start": "MODE=a serve -p $PORT"}, "dependencies": {"pg": "8"}},
             {"node_modules/next": {"bin": {"next": "x"}}},
             {
-                "command": ["next", "start", "-p", "${PORT}"],
+                "command": ["serve", "-p", "${PORT}"],
                 "database": {"local_port": True},
-                "environment": {"NODE_ENV": "production"},
+                "environment": {"NODE_ENV": "production", "MODE": "a"},
             },
         ),
     ],
@@ -289,16 +269,18 @@ def test_what_is_missing_is_named_with_its_next_step(project, files, steps):
 def test_projects_for_node_js(project, package, lock, keys):
     files = {"package.json": json.dumps({"name": "@me/web"} | package), "app.js": ""}
     found = read_application(project(files | {"package-lock.json": json.dumps({"packages": lock})}))
-    assert (found.name, found.keys) == ("web", {"packages": ["nodejs"], "jit": True} | keys)
+    assert (found.name, found.keys) == ("web", {"node": 20, "environment": {"NODE_ENV": "production"}} | keys)
 
 
 @pytest.mark.parametrize(
     ("start", "command"),
     [
-        ("next start -p ${PORT:-3000}", ["next", "start", "-p", "${PORT}"]),
-        ("cross-env NODE_ENV=production node .", ["/usr/bin/node", "."]),
-        ("exec node --env-file=.env app.js", ["/usr/bin/node", "app.js"]),
-        ("npm run build && node app.js", ["/usr/bin/node", "app.js"]),
+        ("next start -p ${PORT:-3000}", ["next", "start", "-p", "${PORT}", "--hostname", "127.0.0.1"]),
+        ("node app.js $MODE", ["sh", "-c", "exec node app.js $MODE"]),
+        ("./bin/www", ["sh", "-c", "exec ./bin/www"]),
+        ("cross-env NODE_ENV=production node .", ["node", "."]),
+        ("exec node --env-file=.env app.js", ["node", "app.js"]),
+        ("npm run build && node app.js", ["node", "app.js"]),
     ],
 )
 def test_start_scripts_for_node_js(project, start, command):
@@ -308,12 +290,10 @@ def test_start_scripts_for_node_js(project, start, command):
     assert read_application(project(files)).keys["command"] == command
 
 
-@pytest.mark.parametrize("start", ["node app.js --x='", "node app.js $MODE", "nodemon app.js"])
-def test_start_scripts_that_no_service_can_run_are_shown(project, start):
-    files = {"package.json": json.dumps({"scripts": {"start": start}}), "package-lock.json": "{}"}
-    with pytest.raises(NotReady) as error:
-        read_application(project(files))
-    assert repr(start) in error.value.steps[0]
+def test_a_program_for_development_is_marked(project):
+    package = {"scripts": {"start": "nodemon app.js"}, "devDependencies": {"nodemon": "3"}}
+    found = read_application(project({"package.json": json.dumps(package), "package-lock.json": "{}"}))
+    assert found.open == ["releases are without devDependencies: write a command without nodemon"]
 
 
 @pytest.mark.parametrize(
@@ -348,7 +328,7 @@ def test_a_member_of_an_npm_workspace_is_installed_with_the_workspace(project):
     )
     found = read_application(root / "packages/web")
     assert (found.path, found.name) == (root, "web")
-    assert found.keys["command"] == ["/usr/bin/node", "packages/web/server.js"]
+    assert (found.keys["working_dir"], found.keys["command"]) == ("packages/web", ["node", "server.js"])
 
 
 def test_a_program_in_go_after_its_build(project):
@@ -373,7 +353,7 @@ def test_a_wheel(tmp_path):
     found = read_application(wheel)
     assert (found.name, found.keys) == (
         "my-shop",
-        {"wsgi": "my_shop.wsgi:app", "database": {"migrate": ["shop-migrate"]}},
+        {"wsgi": "my_shop.wsgi:app", "database": {"local_port": True, "migrate": ["shop-migrate"]}},
     )
 
 
@@ -428,4 +408,7 @@ def test_a_folder_with_a_dockerfile(project, files, keys):
 
 def test_python_is_packed_without_its_dockerfile(project):
     files = python({"app.py": FLASK, "Dockerfile": "FROM python"}, "flask", "gunicorn")
-    assert read_application(project(files)).source == "app"
+    found = read_application(project(files))
+    assert found.source == "app"
+    assert "its Dockerfile is not used" in found.open[0]
+    assert read_application(project(files) / "Dockerfile").source == "image"

@@ -20,6 +20,8 @@ def notes(shop):
         "publishes": ["note.added"],
     }
     shop.services["notifications"]["consumes"].append("note.added")
+    for service in shop.services.values():
+        service.pop("volumes", None)  # they have a notice of their own
     folder = ROOT / "examples/flask"
     shop.files[f"{PROJECT}/examples/flask"] = None
     for path in folder.iterdir():

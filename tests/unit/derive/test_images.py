@@ -89,5 +89,5 @@ def test_keys_of_images_elsewhere(web):
     web.services["users"] |= {"writable": ["/a"], "command": ["./run"]}
     web.services["users"]["database"] |= {"migrate": ["bin/migrate"]}
     found = refused(web)
-    assert found["users.writable"] == "remove writable"
+    assert found["users.writable[0]"].endswith("remove writable")
     assert "absolute path" in found["users.command"] and "absolute path" in found["users.database.migrate"]

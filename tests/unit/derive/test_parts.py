@@ -304,6 +304,8 @@ def test_what_an_override_gives_a_parent_reaches_its_parts(shop):
 def test_one_site_is_warned_of_once(shop):
     shop.groups["msk_only"] = ["msk-app1"]
     shop.services["orders"]["hosts"] = "msk_only"
+    for service in shop.services.values():
+        service.pop("volumes", None)
     (warning,) = shop.derive().warnings
     assert warning.startswith("services.orders.hosts")
     assert warning.endswith("its loss stops orders")

@@ -407,7 +407,7 @@ def requirement_without_lock(case):
 @case_of(
     "services.users.app",
     "has no requirements.lock",
-    "- -o /project/apps/users/requirements.lock",
+    "pyproject.toml -o /project/apps/users/requirements.lock",
 )
 def app_without_lock(case):
     del case.files["/project/apps/users/requirements.lock"]
@@ -420,7 +420,7 @@ def app_without_project(case):
     case.files["/project/apps/users/notes.md"] = ""
 
 
-@case_of("services.users.app", "has no requirements.lock", "echo gunicorn | uv pip compile --universal")
+@case_of("services.users.app", "has no requirements.lock", "uv pip compile --universal")
 def app_with_requirements_only(case):
     for name in ("pyproject.toml", "requirements.lock"):
         del case.files[f"/project/apps/users/{name}"]
@@ -433,7 +433,7 @@ def asgi_application_without_command(case):
     case.files["/project/apps/users/requirements.lock"] = "fastapi==1\nuvicorn==1\n"
 
 
-@case_of("services.users.app", "belongs to the npm workspace /project/shop", "packages/web/server.js")
+@case_of("services.users.app", "belongs to the workspace /project/shop", "packages/web/server.js")
 def member_of_an_npm_workspace(case):
     case.files |= {"/project/shop/package.json": '{"workspaces": ["packages/*"]}'}
     case.files |= {"/project/shop/packages/web": None, "/project/shop/packages/web/package.json": "{}"}
@@ -444,9 +444,10 @@ def member_of_an_npm_workspace(case):
     }
 
 
-@case_of("services.users.app", "does not have gunicorn", "or give the service a command")
-def web_app_without_gunicorn(case):
-    case.files["/project/apps/users/requirements.lock"] = "flask==3.1\ngunicorn-stats==1\n"
+@case_of("services.users.app", "is locked with yarn", "`image` instead of `app`")
+def project_of_yarn(case):
+    case.files |= {"/project/web": None, "/project/web/package.json": "{}", "/project/web/yarn.lock": ""}
+    case.services["users"] |= {"app": "web", "command": ["node", "server.js"], "node": 24}
 
 
 @case_of("services.users.database.init[1]", '"more/users.sql" is named like "sql/users.sql"', "rename")

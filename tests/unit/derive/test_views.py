@@ -260,6 +260,8 @@ def test_service_view(case):
         ],
         "volumes": ["/srv/branding:/branding:ro"],
         "packages": [],
+        "working_dir": None,
+        "writable": [],
         "jit": False,
         "canary": None,
         "health": "/health/ready",
@@ -791,6 +793,8 @@ def test_nginx(case):
         "upstream": "127.0.0.1:8080",
         "certificate": "edge",
         "locations": [{"match": "/", "cached": None, "max_bytes": None}],
+        "files": [],
+        "uploads": [],
         "longest_silence_s": 3600,
         "cdn": None,
         "directives": {},
@@ -915,7 +919,7 @@ def test_services_with_hostnames(case):
     assert views["nginx"]["public_names"] == ["shop.example.org"]
     assert locations(case) == [("/", "users")]
     assert views["nginx"]["virtual_hosts"] == [
-        {"name": name, "locations": [{"match": "/", "cached": None, "max_bytes": None}]}
+        {"name": name, "locations": [{"match": "/", "cached": None, "max_bytes": None}], "files": []}
         for name in ("mail.example.org", "post.example.org")
     ]
     assert views["certificates"][1]["subject_alt_names"] == [
