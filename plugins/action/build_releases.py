@@ -13,7 +13,7 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.project_files import ENCRYPTED, read_text
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.project_files import read_text
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build import (
     ReleaseError,
     common_machine,
@@ -26,6 +26,7 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.releases.rollbacks
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sandbox import Sandbox
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.settings import Build, Settings
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.target import Target
+from ansible_collections.tandem.platform.plugins.plugin_utils.releases.texts import ENCRYPTED
 from ansible_collections.tandem.platform.plugins.plugin_utils.revisions.build_variables import build_variables
 from ansible_collections.tandem.platform.plugins.plugin_utils.revisions.revision import RevisionError
 

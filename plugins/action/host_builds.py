@@ -7,9 +7,7 @@
 
 from __future__ import annotations
 
-import io
 import json
-import shutil
 import tarfile
 import tempfile
 from pathlib import Path
@@ -106,12 +104,7 @@ class ActionModule(ActionBase):
             answer = checked(execute_with_bundle(self, MODULE, arguments, sent, self._variables, fetched))
             with tarfile.open(fetched) as results:
                 for wheel in wheels:
-                    with (
-                        results.extractfile(wheel.sha256) or io.BytesIO() as content,
-                        Path(place, "one").open("wb") as file,
-                    ):
-                        shutil.copyfileobj(content, file)
-                    cache.add(wheel, Path(place, "one"))
+                    cache.add(wheel, builds.take(results, wheel.sha256, Path(place, "one")))
         return answer
 
     def _sandbox(self) -> list[str]:

@@ -65,6 +65,14 @@ def file_name(wheel: Described) -> str:
     return f"{wheel['sha256']}/{wheel['file']}"
 
 
+def take(bundle: tarfile.TarFile, name: str, file: Path) -> Path:
+    """Copy the content of a bundle's member into a file, and return this."""
+    with file.open("wb") as target:
+        if content := bundle.extractfile(name):
+            shutil.copyfileobj(content, target)
+    return file
+
+
 @dataclass(frozen=True)
 class Work:
     """What a host has to do so that it has some results of a plan. `cached`: the results that the controller has."""
@@ -153,8 +161,7 @@ class Builder:
         with self._folder() as folder, tarfile.open(bundle) as archive:
             (folder / "work").mkdir()
             for file in (source["archive"], *source["backends"]):
-                member = archive.getmember(file_name(file)).replace(name=file["file"])
-                archive.extract(member, folder / "work", filter="data")
+                take(archive, file_name(file), folder / "work" / file["file"])
             pip = next(file["file"] for file in source["backends"] if file["name"] == "pip")
             options = [
                 "--no-index",

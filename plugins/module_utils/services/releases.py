@@ -107,7 +107,9 @@ class Release:
     def read(description: dict[str, Any]) -> Release:
         """Read a description; unknown keys are an error of the caller."""
         wheels = tuple(Wheel(**wheel) for wheel in description["wheels"])
-        return Release(**{**description, "wheels": wheels})
+        return Release(
+            **{key: value for key, value in description.items() if key != "format"} | {"wheels": wheels}
+        )
 
     def path(self, root: Path) -> Path:
         """Return where it is, or would be."""

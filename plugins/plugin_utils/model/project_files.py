@@ -9,7 +9,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Protocol
 
-ENCRYPTED = b"$ANSIBLE_VAULT"
+from ..releases.texts import ENCRYPTED
 
 
 def read_text(path: str, read: Callable[[str], str]) -> str:

@@ -12,7 +12,6 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.services.releases import LAYER
-from ..model.service_names import build_user
 from . import node_tools, runtimes, static_files
 from .cache import Cache
 from .dependencies import COMPILERS, Source
@@ -78,7 +77,7 @@ def write(item: Inputs, content: Content, cache: Cache, sandbox: Sandbox) -> Non
     }
     build = settings.build or Build()
     plan: dict[str, Any] = {
-        "user": build_user(app.service),
+        "user": settings.user,
         "sources": [_source(one, build) for one in content.sources],
     }
     plan["release"] = dict(description)

@@ -12,7 +12,6 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-from ..model.project_files import ENCRYPTED
 from . import images, own_packages, runtimes
 from .boundary import Boundary
 from .cache import Cache, default_folder
@@ -25,7 +24,7 @@ from .sandbox import Sandbox
 from .settings import Build, Command, Settings
 from .sources import Project, SourceError, hashed, read_node, read_site, with_local
 from .target import Target
-from .texts import decoded
+from .texts import ENCRYPTED, decoded
 from .wheel import Wheel, identify
 
 # Part of every id: raise it when the same inputs shall give another release.

@@ -30,7 +30,7 @@ class Settings:
 
     `files`: paths on the controller by those in the app. `folders`: where volumes and empty folders are mounted;
     relative ones are in the app. `programs`: the first words of all commands. `variables`: of the build commands.
-    `locks`: the folder with the locks of runtimes.
+    `user`: who builds on a host. `locks`: the folder with the locks of runtimes.
     """
 
     python: str = ""
@@ -43,6 +43,7 @@ class Settings:
     folders: Sequence[str] = ()
     programs: Sequence[str] = ()
     variables: Mapping[str, str] = field(default_factory=dict)
+    user: str = "svc-build"
     locks: str = ""
 
     @property

@@ -7,6 +7,8 @@ from __future__ import annotations
 import codecs
 from pathlib import Path
 
+ENCRYPTED = b"$ANSIBLE_VAULT"
+
 
 def decoded(content: bytes) -> str:
     """Return a text without its byte order mark; PowerShell writes UTF-16."""

@@ -11,18 +11,8 @@ from typing import Any
 # The controller on a host is made of these modules of plugins/module_utils, as a package of its own.
 PACKAGE = "tandem_autoscale"
 SERVICES = (
-    *(
-        "autoscale_controller",
-        "autoscaling",
-        "haproxy",
-        "health",
-        "host",
-        "instances",
-        "managers",
-        "plan",
-        "roll",
-    ),
-    *("supervisord", "supervisord_rpc"),
+    *("autoscale_controller", "autoscaling", "causes", "haproxy", "health", "host", "instances", "managers"),
+    *("plan", "roll", "supervisord", "supervisord_rpc"),
 )
 MODULES = ("host/systemd", *(f"services/{name}" for name in SERVICES))
 UNITS = "/etc/systemd/system"

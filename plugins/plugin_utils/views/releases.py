@@ -15,6 +15,7 @@ from ..model.service import Service, mounts
 from ..model.service_links import called_urls
 from ..model.service_names import (
     REPLACEABLE_NAMES,
+    build_user,
     derived_names,
     own_environment,
     replaceable_names,
@@ -43,6 +44,7 @@ def release_settings(name: str, catalog: Catalog, platform: Platform) -> dict[st
             | ({"gunicorn"} if service.serves_wsgi else set())
         ),
         "variables": _variables(name, service, catalog, platform),
+        "user": build_user(name),
         "locks": absolute(platform.project_dir, RUNTIMES),
     }
     chosen = {} if service.package is None else {"package": service.package}

@@ -37,7 +37,7 @@ def allowed(case, user):
         ({"build": "."}, "build", "image"),
         ({"build": {"commands": ["npm run build"]}}, "build.commands[0]", '["npm", "run", "build"]'),
         ({"static_files": {"/": "public"}}, "static_files./", "/media/"),
-        ({"static_files": {"/orders/": "public"}}, "static_files./orders/", "hostnames"),
+        ({"static_files": {"/users/": "public"}}, "static_files./users/", "hostnames"),
         ({"uploads": {"/media/": "media"}}, "uploads./media/", "/srv/uploads:media"),
         ({"uploads": {"/media/": "media"}, "volumes": ["/home/a:media"]}, "uploads./media/", "/srv"),
         ({"uploads": {"/static/": "media"}, "volumes": ["/srv/a:media"]}, "uploads./static/", "another path"),

@@ -76,9 +76,8 @@ def build(release, cache, root):
     builder.build(send(cache, needed, root))
     builds.export(builds.results(plan), root / "bundle.tar", root)
     with tarfile.open(root / "bundle.tar") as results:
-        results.extractall(root / "fetched", filter="data")
-    for wheel in builds.results(plan):
-        cache.add(Wheel(**wheel), root / "fetched" / wheel["sha256"])
+        for wheel in builds.results(plan):
+            cache.add(Wheel(**wheel), builds.take(results, wheel["sha256"], root / "fetched"))
     static_files.pack(json.loads(Path(release.archive).read_text()), cache)
     return needed, builder.notices
 

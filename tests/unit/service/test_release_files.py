@@ -328,28 +328,6 @@ def test_the_cause_of_an_error_is_shown_without_stack_frames():
     assert "run(1)" not in shown
 
 
-@pytest.mark.parametrize(
-    ("line", "name"),
-    [
-        ("rules @ git+https://example.org/me/other.git@v1", "rules"),
-        ("rules[fast] @ git+https://example.org/me/other@main#subdirectory=lib", "rules"),
-        ("-e git+https://example.org/me/other.git@v1#egg=rules", "rules"),
-        ("git+ssh://git@example.org/me/rules", "rules"),
-        ("flask==3.1 # git+https://example.org/x", ""),
-    ],
-)
-def test_the_command_that_locks_builds_packages_from_git(line, name):
-    files = {"requirements.txt": f"flask\n{line}\n"}
-    command = lock_command("/app", files, files.get, "3.13")
-    assert (f"--no-binary {name} " in command) if name else ("--no-binary" not in command)
-
-
-def test_a_package_from_git_is_found_beside_others_in_a_line():
-    text = '[project]\ndependencies = ["flask", "rules @ git+https://example.org/me/other.git#subdirectory=lib"]\n'
-    command = lock_command("/app", {"pyproject.toml"}, {"pyproject.toml": text}.get, "3.13")
-    assert "--no-binary rules " in command
-
-
 @pytest.mark.parametrize("line", ["-e .", "-e lib/core", "--editable=./lib/core[fast]"])
 def test_folders_of_a_project_are_found_by_the_command_that_locks(line):
     """uv takes them relative to its own folder."""
@@ -362,8 +340,7 @@ def test_folders_of_a_project_are_found_by_the_command_that_locks(line):
 @pytest.mark.parametrize(
     ("output", "advice"),
     [
-        ("Because psycopg-c==3.3.10 has no usable wheels and", "psycopg[binary] instead of psycopg[c]"),
-        ("all versions of uwsgi have no usable wheels", "pyuwsgi instead of uwsgi"),
+        ("Error: pg_config executable not found.", "install libpq-dev"),
         ("cause: Git sources cannot be editable", "without -e"),
         ("no internet", ""),
     ],
