@@ -44,7 +44,9 @@ def kept(name: str, manifest: dict[str, Any], needed: frozenset[str] = frozenset
 
     `needed`: the packages of the host's other services.
     """
-    lines = [f"user {manifest['user']} (to remove it: userdel {manifest['user']})"]
+    # A part can have had the user of its service.
+    is_shared = manifest["user"] != f"svc-{name}" and manifest["user"] == f"svc-{manifest.get('release_of')}"
+    lines = [] if is_shared else [f"user {manifest['user']} (to remove it: userdel {manifest['user']})"]
     lines += [f"volume {text.split(':')[0]}" for text in manifest.get("volumes", [])]
     if manifest.get("database"):
         command = removal_command(manifest["database"])
