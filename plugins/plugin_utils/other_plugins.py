@@ -20,7 +20,7 @@ def run_action(
 ) -> dict[str, Any]:
     """Run another action with these arguments for the task of `action`, and return its result."""
     task = action._task.copy()
-    task.args = arguments
+    task.action, task.args = name, arguments
     other = action._shared_loader_obj.action_loader.get(
         name,
         task=task,
