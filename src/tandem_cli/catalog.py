@@ -41,10 +41,17 @@ def new_name(application: Application, services: Services) -> str:
     return next(name for name in (application.name, *numbered) if name not in services)
 
 
-def new_entry(application: Application, services: Services, folder: Path, public_name: str = ANY_NAME) -> str:
+def new_entry(
+    application: Application,
+    services: Services,
+    folder: Path,
+    public_name: str = ANY_NAME,
+    hostname: str = "",
+) -> str:
     """Return the entries of an application and its parts as YAML; empty if the catalog has it.
 
     `folder`: where relative paths of the catalog start. `public_name`: at which users reach the platform.
+    `hostname`: at which they reach only this application.
     """
     path = os.path.relpath(application.path, folder)
     known = ((entry.get(application.source), entry.get("working_dir")) for entry in services.values())
@@ -59,13 +66,16 @@ def new_entry(application: Application, services: Services, folder: Path, public
     }
     if "env_file" in keys:
         keys["env_file"] = os.path.relpath(keys["env_file"], folder)
+    address, public_name = place(application, name, services, hostname), hostname or public_name
     if "static" in application.keys:
-        keys = {"app": path, "static": True, "routes": place(application, name, services)["routes"]}
+        keys = {"app": path, "static": True} | {
+            key: address[key] for key in ("hostnames", "routes") if key in address
+        }
     elif application.is_web:
-        keys = {application.source: path, "hosts": "app", **place(application, name, services)} | keys
+        keys = {application.source: path, "hosts": "app", **address} | keys
     else:
         keys["connects"] = ["internet"]  # such as a bot that polls
-    shared = [entry for entry in services.values() if "hostnames" not in entry]
+    shared = [entry for entry in services.values() if not hostname and "hostnames" not in entry]
     for key in ("static_files", "uploads"):
         if any(entry.get(key, {}).keys() & keys.get(key, {}).keys() for entry in shared):
             undecided.append(
@@ -100,10 +110,12 @@ def lines(keys: Mapping[str, Any]) -> Iterator[str]:
             yield f"{INDENT}{key}: {flow(value)}{comment(key, keys)}"
 
 
-def place(application: Application, name: str, services: Services) -> dict[str, Any]:
-    """Return a port and a route that no other service has; the first service gets the route `/`."""
+def place(application: Application, name: str, services: Services, hostname: str) -> dict[str, Any]:
+    """Return a port and a route that no other service has; the first service of a name gets the route `/`."""
     ports = [port for entry in services.values() if isinstance(port := entry.get("port"), int)]
     port = max([FIRST_PORT, *(used // PORT_STEP * PORT_STEP + PORT_STEP for used in ports)])
+    if hostname:
+        return {"port": port, "hostnames": [hostname], "routes": ["/"]}
     routes = [
         route for entry in services.values() if "hostnames" not in entry for route in entry.get("routes", [])
     ]
@@ -127,6 +139,8 @@ def comment(key: str, keys: Mapping[str, Any]) -> str:
         "uploads": "everybody can read these files",
         "strip_prefix": "the service receives paths without the route",
     }.get(key, "")
+    if key == "database" and "${database:" in str(keys.get("environment")):
+        text = "its address is in `environment`"
     if key == "database" and "migrate" not in keys[key]:
         text += "; add `migrate`, the command that creates the tables"
     if key == "health" and keys[key] == "tcp":

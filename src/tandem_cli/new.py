@@ -67,8 +67,12 @@ def application(value: str, folder: Path, groups: Sequence[str] | None = None) -
         raise click.UsageError("\n".join([f"{value} can't be deployed yet. Next:", *steps])) from None
 
 
-def read_all(apps: Iterable[str], folder: Path, groups: Sequence[str] | None) -> list[Application]:
+def read_all(
+    apps: Sequence[str], folder: Path, groups: Sequence[str] | None, hostname: str | None
+) -> list[Application]:
     """Read the applications that options name."""
+    if hostname and len(apps) != 1:
+        raise click.UsageError("--hostname needs exactly one --app. Next: add one application in each run")
     try:
         return [found for app in apps if (found := application(app, folder, groups))]
     except click.UsageError as error:
@@ -146,7 +150,7 @@ def write_own_files(application: Application, name: str, folder: Path) -> None:
             click.echo(f"Created {file}")
 
 
-def add_to_catalog(folder: Path, applications: list[Application]) -> None:
+def add_to_catalog(folder: Path, applications: list[Application], hostname: str = "") -> None:
     """Add the applications to the file with `services`, which is created if there is none."""
     files = sorted((folder / "inventory").rglob("*.y*ml"))
     with_services = [file for file in files if re.search(r"(?m)^\ufeff?services:", read_yaml(file))]
@@ -157,7 +161,7 @@ def add_to_catalog(folder: Path, applications: list[Application]) -> None:
     for one in applications:
         entry = ""
         try:
-            if entry := catalog.new_entry(one, catalog.read(text), folder, name):
+            if entry := catalog.new_entry(one, catalog.read(text), folder, name, hostname):
                 write_own_files(one, catalog.new_name(one, catalog.read(text)), folder)
                 text = catalog.add(text, entry)
         except yaml.YAMLError as error:
@@ -228,6 +232,11 @@ def with_observability(file: Path, hosts: str, user: str | None) -> bool:
     help="Folder of an application, or a program; can be repeated. Empty: none yet.",
 )
 @click.option(
+    "--hostname",
+    callback=optional(domain_name),
+    help="A name of its own for the application, such as wiki.example.org; default: a path at the public name.",
+)
+@click.option(
     "--group",
     "groups",
     multiple=True,
@@ -252,12 +261,13 @@ def new(
     datacenters: int | None,
     observability: bool | None,
     apps: tuple[str, ...],
+    hostname: str | None,
     groups: tuple[str, ...],
     operators: str | None,
     user: str | None,
 ) -> None:
     """Create an inventory and a service catalog in FOLDER, or add applications to them, and validate them."""
-    applications = read_all(apps, folder, groups or None)
+    applications = read_all(apps, folder, groups or None, hostname)
     if not (folder / HOSTS).exists() or not (folder / PLATFORM).exists():
         name = name or click.prompt("Public name of your services", value_proc=domain_name)
         hosts = hosts or click.prompt(
@@ -288,7 +298,7 @@ def new(
             write_files(folder, answers)
         else:
             write_files(folder)
-        add_to_catalog(folder, applications)
+        add_to_catalog(folder, applications, hostname or "")
     except OSError as error:
         raise click.ClickException(f"{error.filename}: {error.strerror}") from None
     options = {

@@ -5,13 +5,14 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 from urllib.parse import urlencode
 
 import pytest
 
 from tests.support import gallery, projects
 from tests.support.controller import Controller, clone
-from tests.support.gallery import YEAR, browser, change, own_name
+from tests.support.gallery import YEAR, browser, change
 from tests.support.hosts import EDGES
 
 pytestmark = pytest.mark.full
@@ -75,11 +76,11 @@ def generate(user, *command):
     subprocess.run(command, cwd=user.home, env=os.environ | QUIET, stdin=subprocess.DEVNULL, check=True)
 
 
-def add(user, name):
+def add(user, name, folder=None):
     """Add a project of the home folder under a host name of its own, and return this name."""
-    print(user.tandem("new", ".", "--app", f"../{name}").shown)
-    change(user.folder, lambda services: own_name(services[name], f"{name}.example.org"))
-    return f"{name}.example.org"
+    hostname = f"{name}.example.org"
+    print(user.tandem("new", ".", "--app", f"../{folder or name}", "--hostname", hostname).shown)
+    return hostname
 
 
 def deploy(user, *arguments, check=True):
@@ -151,24 +152,10 @@ def test_a_failed_migration_shows_its_exception(lab, user, deployed):
 
 
 def test_wagtail_start(lab, user):
-    generate(
-        user,
-        "uvx",
-        "--python",
-        "3.12" if shutil.which("python3.12") else "python3",
-        "--from",
-        WAGTAIL,
-        "wagtail",
-        "start",
-        "pages",
-    )
-    print(user.tandem("new", ".", "--app", "../pages").shown)
-
-    def complete(services):
-        own_name(services["pages"], "pages.example.org")
-        services["pages"]["environment"]["DJANGO_SUPERUSER_PASSWORD"] = "a long enough pass phrase"
-
-    change(user.folder, complete)
+    generate(user, "uvx", "--python", sys.executable, "--from", WAGTAIL, "wagtail", "start", "pages")
+    add(user, "pages")
+    password = {"DJANGO_SUPERUSER_PASSWORD": "a long enough pass phrase"}
+    change(user.folder, lambda services: services["pages"]["environment"].update(password))
     assert "manage.py check --deploy says" in words(deploy(user))
     user.tandem(
         "run", "pages", "manage.py", "createsuperuser", "--noinput", "--username=ann", "--email=a@example.org"
@@ -272,13 +259,8 @@ def test_a_workspace_of_pnpm_gets_its_node_and_runs_prestart_once(lab, user):
     }
     projects.write(user.home / "monorepo", files)
     generate(user, "npx", "--yes", PNPM, "install", "--lockfile-only", "--dir", "monorepo")
-    user.tandem("new", ".", "--app", "../monorepo/packages/api")
-
-    def complete(services):
-        own_name(services["api"], "api.example.org")
-        services["api"] |= {"instances": 2, "volumes": ["/srv/api:/data"]}
-
-    change(user.folder, complete)
+    add(user, "api", "monorepo/packages/api")
+    change(user.folder, lambda services: services["api"].update(instances=2, volumes=["/srv/api:/data"]))
     deploy(user)
     assert browser(lab, user, "api.example.org").ask("GET", "/").json() == {
         "node": "24",

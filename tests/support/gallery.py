@@ -19,21 +19,11 @@ def change(folder, edit):
     (folder / CATALOG).write_text(yaml.safe_dump(catalog, sort_keys=False))
 
 
-def own_name(entry, name):
-    """Give a service a host name instead of a route."""
-    entry |= {"hostnames": [name], "routes": ["/"]}
-    entry.pop("strip_prefix", None)
-
-
 def add(user, folder, **options):
     """Write the project, and its entry into the inventory in a folder."""
-    user.tandem("new", str(folder), "--app", str(projects.gallery(user.home / "gallery", **options)))
-
-    def complete(services):
-        projects.complete_gallery(services["gallery"], folder)
-        own_name(services["gallery"], NAME)
-
-    change(folder, complete)
+    project = projects.gallery(user.home / "gallery", **options)
+    user.tandem("new", str(folder), "--app", str(project), "--hostname", NAME)
+    change(folder, lambda services: projects.complete_gallery(services["gallery"], folder))
 
 
 def browser(lab, user, name=NAME):

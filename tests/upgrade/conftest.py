@@ -21,7 +21,7 @@ import yaml
 from lab import Lab
 from tests.support.load import Load
 from tests.support.playbook import ROOT, Run
-from tests.upgrade.versions import Version, unpack
+from tests.upgrade.versions import Version, installed_releases, unpack
 
 FOLDER = ROOT / ".cache" / "upgrade"
 FORMAT_1, FORMAT_2 = "ed14efa", "99bccd7d"
@@ -52,6 +52,7 @@ class Upgrade:
     run: Run
     load: Load
     stored: Mapping[ModuleType, Any]
+    new_releases: set[str]
 
 
 @pytest.fixture(scope="session")
@@ -97,13 +98,14 @@ def upgrade(request, lab, earlier):
     """Deploy this version under load."""
     stored = {module: store(lab, earlier) for module, store in functions(request, "store").items()}
     Version(ROOT, earlier.inventory).publish_packages()
+    before = installed_releases(lab)
     # Browsers wait while a switchover pauses writes; on a slow machine this takes more than the usual 5 s.
     with Load(lab, FOLDER / "load.log", seconds=3000, orders=0.5, reads=2, pages=0.5, patience=15) as load:
         run = Version(ROOT, earlier.inventory).attempt("site", log=FOLDER / "upgrade.log", nice=10)
         time.sleep(5)
         load.stop()
     print(f"upgraded in {run.seconds:.0f} s, {sum(run.changed.values())} changes; {load.summary()}")
-    return Upgrade(run, load, stored)
+    return Upgrade(run, load, stored, installed_releases(lab) - before)
 
 
 @pytest.fixture(scope="session")

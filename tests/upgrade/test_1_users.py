@@ -6,6 +6,10 @@ def test_no_request_failed_and_no_order_is_lost_or_doubled(present, upgrade):
     assert upgrade.load.ledger.failures() == []
 
 
+def test_no_service_is_built_again(present, upgrade):
+    assert upgrade.new_releases == set()
+
+
 def test_a_second_run_changes_nothing(present):
     again = present.play("site")
     print(f"second run: {again.seconds:.0f} s")

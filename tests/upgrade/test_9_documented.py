@@ -11,7 +11,7 @@ from tests.support.cluster import primary, psql
 from tests.support.playbook import ROOT
 from tests.support.shop import Browser
 from tests.upgrade.test_6_messages import wait
-from tests.upgrade.versions import Version
+from tests.upgrade.versions import Version, installed_releases
 
 FILES = Path(__file__).parent / "documented"
 TASKS = 20
@@ -44,9 +44,10 @@ def present(lab, project, inventory):
         assert site(lab, inventory).ask("POST", path, {"text": "precious"}).status == 201
     earlier.tandem("stop", "tasks")
     earlier.tandem("run", "tasks", "tasks", "send", "0", str(TASKS))
-    version = Version(ROOT, inventory)
+    version, before = Version(ROOT, inventory), installed_releases(lab)
     run = version.play("site")
     print(f"upgraded in {run.seconds:.0f} s")
+    assert installed_releases(lab) == before
     return version
 
 

@@ -9,6 +9,8 @@ import sys
 from dataclasses import dataclass
 from pathlib import Path
 
+from lab import Lab
+from tests.support.hosts import EDGES
 from tests.support.playbook import ROOT, Run, playbook
 
 
@@ -70,6 +72,12 @@ class Version:
         (folder,) = json.loads(subprocess.check_output(collections, **options))
         assert Path(file).is_relative_to(self.checkout / "src"), file
         assert Path(folder).parent == self.checkout / "collections", folder
+
+
+def installed_releases(lab: Lab) -> set[str]:
+    """Return the folders of all releases on the hosts with services."""
+    command = ["bash", "-c", "ls -d /opt/tandem/services/*/releases/*"]
+    return {folder for host in EDGES for folder in lab.run(host, command, check=True).stdout.split()}
 
 
 def unpack(commit: str, folder: Path) -> None:

@@ -188,6 +188,14 @@ def test_a_second_service_with_the_same_static_path_is_marked(django, tmp_path):
     assert "# TODO: another service has the paths" in entry
 
 
+def test_a_second_service_with_a_name_of_its_own_has_all_paths(django, tmp_path):
+    others = {"first": {"routes": ["/"], "static_files": {"/assets/": "x"}}}
+    entry = catalog.new_entry(django(), others, tmp_path, hostname="wiki.example.org")
+    found = yaml.safe_load(entry)["shop"]
+    assert (found["hostnames"], found["routes"]) == (["wiki.example.org"], ["/"])
+    assert "/assets/" in found["static_files"] and "another service" not in entry
+
+
 @pytest.mark.parametrize(
     ("groups", "options"), [(None, " --group postgres -o"), (["s3", "docs"], " --extra s3 --group docs -o")]
 )
