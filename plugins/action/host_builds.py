@@ -108,8 +108,8 @@ class ActionModule(ActionBase):
         return answer
 
     def _sandbox(self) -> list[str]:
-        """Return the settings of the services' sandbox, for programs that generate machine code."""
+        """Return the settings of the services' sandbox, as for Node.js."""
         found = self._find_needle("templates", "sandbox.j2")
-        context = {**self._variables, "service": {"jit": True}, "image": None}
+        context = {**self._variables, "service": {"jit": True, "whole_proc": True}, "image": None}
         text = render(self._templar, self._loader.get_text_file_contents(found), found, [], context)
         return str(text).splitlines()

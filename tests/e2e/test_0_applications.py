@@ -237,6 +237,7 @@ def test_a_workspace_of_pnpm_gets_its_node_and_runs_prestart_once(lab, user):
     server = """
         const { count } = require("@shop/counter");
         const answer = { node: process.versions.node.split(".")[0], odd: require("is-odd")(3) };
+        answer.processors = require("os").cpus().length > 0;
         require("http").createServer((_, to) => to.end(JSON.stringify({ ...answer, count: count() })))
           .listen(process.env.PORT, "127.0.0.1");
     """
@@ -265,6 +266,7 @@ def test_a_workspace_of_pnpm_gets_its_node_and_runs_prestart_once(lab, user):
     assert browser(lab, user, "api.example.org").ask("GET", "/").json() == {
         "node": "24",
         "odd": True,
+        "processors": True,
         "count": 1,
     }
     run = deploy(user)

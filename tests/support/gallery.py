@@ -42,7 +42,7 @@ def check_static_files(client):
     assert client.ask("GET", "/static/dynamic.css").text == "of the service"
     build = client.ask("GET", "/static/build.json").json()
     variables = build["variables"]
-    assert (build["network"], variables["THEME"]) == (False, "dark")
+    assert (build["network"], build["processors"], variables["THEME"]) == (False, True, "dark")
     assert all(variables[name].startswith("Placeholder") for name in ("MAIL", "DB_PASSWORD"))
 
 

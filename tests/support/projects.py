@@ -88,7 +88,8 @@ folder = pathlib.Path("collected")
 folder.mkdir()
 (folder / "site.css").write_text("h1 {}")
 (folder / "site.0123456789ab.css").write_text("h1 {}")
-(folder / "build.json").write_text(json.dumps({"network": network, "variables": dict(os.environ)}))
+seen = {"network": network, "processors": os.path.exists("/proc/cpuinfo"), "variables": dict(os.environ)}
+(folder / "build.json").write_text(json.dumps(seen))
 """
 PURE = {"rhymes.py": "def rhyme():\n    return 'in Python'\n"}
 COMPILED = {

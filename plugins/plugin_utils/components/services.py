@@ -93,6 +93,7 @@ def _view(name: str, host: Host, local: list[str], model: Model) -> dict[str, An
         "working_dir": service.working_dir,
         "writable": [] if service.image else service.writable,
         "jit": service.jit,
+        "whole_proc": bool(service.python or service.node),
         "health": service.health,
         "canary": service.canary.model_dump() if service.canary else None,
         "health_host": health_host(name, service, platform.public_names),

@@ -63,12 +63,9 @@ class Settings:
             },
             "static_files": dict(self.static_files),
             "mount_points": self.mount_points,
+            "build_packages": list(build.packages),
         }
         if commands or build.check:
-            facts["build"] = [
-                commands,
-                build.check,
-                self.working_dir,
-                {**self.variables, **build.environment},
-            ]
+            variables = {**self.variables, **build.environment}
+            facts["build"] = [commands, build.check, build.network, self.working_dir, self.folders, variables]
         return {key: value for key, value in facts.items() if value}

@@ -263,6 +263,7 @@ def test_service_view(case):
         "working_dir": None,
         "writable": [],
         "jit": False,
+        "whole_proc": False,
         "canary": None,
         "health": "/health/ready",
         "health_host": "shop.example.org",

@@ -115,6 +115,11 @@ def test_settings_without_an_effect_on_the_files_keep_the_id(make):
     assert plain.plan == ""
 
 
+@pytest.mark.parametrize("fix", [{"network": True}, {"packages": ["libldap-dev"]}])
+def test_what_a_failed_build_asks_for_gives_a_new_plan(make, fix):
+    assert make(build=Build([["true"]])).plan != make(build=Build([["true"]], **fix)).plan
+
+
 def test_a_check_is_shown_when_it_changes(make, cache, tmp_path):
     notices = []
     for number, text in enumerate(("DEBUG is on", "DEBUG is on", "no issues")):
