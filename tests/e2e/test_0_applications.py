@@ -190,12 +190,9 @@ def fonts(lab, user):
         "world", ["systemd-run", "--unit=fonts", "--collect", "python3", "-c", FONTS, address], check=True
     )
     trust = "cat > /usr/local/share/ca-certificates/fonts.crt; update-ca-certificates"
-    lab.run(
-        HOST,
-        ["bash", "-ec", f"{trust}; echo {address} {' '.join(FONT_HOSTS)} >> /etc/hosts"],
-        input=authority,
-        check=True,
-    )
+    lab.run(HOST, ["bash", "-ec", trust], input=authority, check=True)
+    names = {"base_etc_hosts_extra": [f"{address} {' '.join(FONT_HOSTS)}"]}
+    (user.folder / "inventory/group_vars/all/fonts.yml").write_text(json.dumps(names))
     yield address
     lab.run("world", ["systemctl", "stop", "fonts"], check=True)
 

@@ -122,10 +122,14 @@ def _commands(item: Inputs, description: Mapping[str, Any], cache: Cache, sandbo
     if not stage.commands and not build.check:
         return {}
     _add_node(item, stage, cache, sandbox)
+    further = [wheel.as_dict() for wheel in stage.wheels]
     return {
         "release": {
             **description,
-            "wheels": [*description["wheels"], *(wheel.as_dict() for wheel in stage.wheels)],
+            "wheels": [
+                *description["wheels"],
+                *(wheel for wheel in further if wheel not in description["wheels"]),
+            ],
             "runtimes": {**description.get("runtimes", {}), **stage.runtimes},
             "programs": {**stage.programs, **description.get("programs", {})},
         },
