@@ -20,6 +20,7 @@ FILE = f"settings/{SERVICE}.py"
 STATIC_ROOT, MEDIA_ROOT = "static_root", "media"
 # Folders that the settings name, and the repository does not have.
 DATA = re.compile(r"_(?:DIR|ROOT)(?:, | / )'(data|storage|uploads|var)[/']")
+INSIDE = re.compile(rf"(?m)_(?:DIR|FOLDER|ROOT) = .*{DATA.pattern}(?:, '| / ')?([\w-]+)'\)?$")
 # Wagtail checks who may read a document.
 OF_WAGTAIL = ("avatar_images", "images", "original_images")
 SETTINGS = """\
@@ -46,6 +47,7 @@ DATABASES = {
     }
 }
 """
+POSTGRES = 'INSTALLED_APPS = [*INSTALLED_APPS, "django.contrib.postgres"]\n'
 LOGGING = """\
 # Without DEBUG, Django would only mail exceptions.
 LOGGING = {
@@ -134,11 +136,17 @@ def health(settings: Settings, modules: Modules) -> dict[str, str]:
 
 
 def entry(
-    settings: Settings, program: str, folder: Path, variables: Environment
+    settings: Settings, program: str, folder: Path, working_dir: str, variables: Environment
 ) -> tuple[dict[str, Any], str]:
-    """Return keys of the catalog entry and the text of the settings file, and complete the variables."""
+    """Return keys of the catalog entry and the text of the settings file, and complete the variables.
+
+    `folder`: where the imports begin; `working_dir`: its path in the release.
+    """
     text = SETTINGS.format(service=SERVICE, module=settings.module, secret=_secret_key(settings, variables))
     text += _database(settings, variables)
+    # Its search needs it as soon as the database is Postgres.
+    if "'wagtail.search'" in settings.text and "django.contrib.postgres" not in settings.text:
+        text += POSTGRES
     variables.values["DJANGO_SETTINGS_MODULE"] = MODULE
     keys: dict[str, Any] = {"files": {f"{MODULE}.py": FILE}}
     commands = []
@@ -157,7 +165,7 @@ def entry(
         commands.append([program, "collectstatic", "--noinput"])
         commands += [[program, "compress"]] if settings.value("COMPRESS_OFFLINE") else []
         keys["static_files"] = {path: STATIC_ROOT}
-    folders = sorted(name for name in set(DATA.findall(settings.text)) if not (folder / name).exists())
+    folders = _data_folders(settings, folder, working_dir)
     if settings.value("MEDIA_ROOT"):
         text += FOLDER.format(name="MEDIA_ROOT", folder=MEDIA_ROOT)
         folders.append(MEDIA_ROOT)
@@ -166,11 +174,20 @@ def entry(
             keys["uploads"] = {
                 f"{path}{name}/".replace("//", "/"): f"{MEDIA_ROOT}/{name}".strip("/") for name in public
             }
-    keys["volumes"] = [f"/srv/{SERVICE}/{name}:{name}:rw,backup" for name in folders]
+    keys["volumes"] = [
+        f"/srv/{SERVICE}/{name}:{name}:{'rw' if name.rpartition('/')[0] in folders else 'rw,backup'}"
+        for name in folders
+    ]
     keys["build"] = {"commands": commands, "check": [program, "check", "--deploy"], **build}
     return {key: value for key, value in keys.items() if value}, text + (
         "" if settings.value("LOGGING") else LOGGING
     )
+
+
+def _data_folders(settings: Settings, folder: Path, working_dir: str) -> list[str]:
+    """Return the paths in the release of the folders into which the project writes, and which it expects to exist."""
+    names = {*DATA.findall(settings.text), *map("/".join, INSIDE.findall(settings.text))}
+    return sorted(Path(working_dir, name).as_posix() for name in names if not (folder / name).exists())
 
 
 def _is_own(path: Path, folder: Path) -> bool:

@@ -25,6 +25,7 @@ HEALTH = re.compile(r"""@app\.(?:get|route)\(\s*["'](/(?:health[\w/-]*|up))["']"
 # How other tools start a project's workers.
 DAEMON = re.compile(r"(?m)^(?:attach-daemon|command) *= *(?:python3? +)?(?:\./)?(manage\.py [^%\n]+)$")
 QUEUES = ("celery", "django-q2", "dramatiq", "huey", "procrastinate", "rq")
+CLIENT = re.compile(r"(?m)^\s*(?:import|from) (aiohttp|django\.core\.mail|httpx|pycurl|requests|smtplib)\b")
 PRESTART = ("prestart.sh", "scripts/prestart.sh")
 
 
@@ -76,8 +77,11 @@ def describe(name: str, path: Path, code: Code) -> tuple[Application, list[str]]
     found.values |= keys.pop("environment", {})
     files, migrate = {}, migrations(code, keys)
     if settings:
-        program = django_projects.manager(code.scripts, code.modules)
-        more, files[django_projects.FILE] = django_projects.entry(settings, program, code.base, found)
+        inner = keys.get("working_dir", "")
+        # A release with manage.py is the project's folder, and has no console scripts.
+        scripts = {} if (code.folder / inner / "manage.py").is_file() else code.scripts
+        program = django_projects.manager(scripts, code.modules)
+        more, files[django_projects.FILE] = django_projects.entry(settings, program, code.base, inner, found)
         keys |= django_projects.health(settings, code.modules) | more
         migrate = migrate or [program, "migrate", "--noinput"]
     elif (page := HEALTH.search(code.text)) and "health/ready" not in code.text:
@@ -171,7 +175,11 @@ def open_questions(code: Code, processes: Processes) -> list[str]:
         if "REDIS_URL" in code.text
         else []
     )
-    return [*(() if processes.others else found), *redis]
+    clients = [
+        f"it uses {name}: if it connects to other servers, add  connects: [internet]"
+        for name in CLIENT.findall(code.text)[:1]
+    ]
+    return [*(() if processes.others else found), *redis, *clients]
 
 
 def drivers(packages: set[str], text: str) -> list[str]:

@@ -39,7 +39,7 @@ NETWORK = {
 }
 PACKAGES = (
     "Next: if it lacks a library or a compiler, add Debian's packages to `build.packages`, as in [libldap-dev], and "
-    "those that it needs to run to `packages`; or choose a version with a wheel for this `python`"
+    "those that it needs to run to `packages`; or choose a newer version of it, or an older `python`"
 )
 
 
@@ -199,7 +199,7 @@ class Builder:
             sandbox = self._sandbox(work, place, network=plan["network"], empty=empty)
             before = _changes(work / "site")
             for words in plan["commands"]:
-                _run(words, plan, sandbox)
+                _require(words, _run(words, plan, sandbox), sandbox)
             if (work / "site").is_symlink():
                 raise BuildError("the build has replaced the app's folder by a link")
             _pack_changes(work / "site", before, plan["keeps_packages"], folder / LAYER)
@@ -215,7 +215,10 @@ class Builder:
             (linked / "layers").rename(kept)
 
     def _show(self, words: Sequence[str], done: Done, release: Release) -> None:
-        """Tell what the check has printed, unless that of the service's last build printed the same."""
+        """Tell what the check has printed, unless that of the service's last build printed the same.
+
+        It stops nothing: some checks fail only because a build has no database.
+        """
         last = release.path(self.work.root).parents[1] / "check"
         output = done.output.replace(release.id, "RELEASE")
         if output and (not last.exists() or last.read_text(encoding="utf-8") != output):
@@ -232,11 +235,13 @@ def _run(words: Sequence[str], plan: Plan, sandbox: BuildSandbox) -> Done:
         **plan["variables"],
     }
     start = str(PurePosixPath(sandbox.place, "site", plan["folder"]))
-    done = sandbox.run(programs.found(words, release) or words, start, variables)
+    return sandbox.run(programs.found(words, release) or words, start, variables)
+
+
+def _require(words: Sequence[str], done: Done, sandbox: BuildSandbox) -> None:
     if done.problem:
         advice = f"\n{NETWORK[sandbox.network]}" if NO_NETWORK.search(done.output) else ""
         raise BuildError(f"{' '.join(words)} has failed: {done.problem}.\n{causes.end(done.output)}{advice}")
-    return done
 
 
 def _changes(folder: Path) -> dict[str, tuple[int, int]]:

@@ -79,7 +79,7 @@ class Build(Strict):
         Command | None,
         Field(
             description="A command that runs last, as in `[manage.py, check, --deploy]`. The deployment shows its "
-            "output the first time and after it has changed, and stops if it fails."
+            "output the first time and after it has changed, and continues also if it fails."
         ),
     ] = None
     network: Annotated[

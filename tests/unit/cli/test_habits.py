@@ -99,6 +99,20 @@ def test_uploads_and_data_get_volumes(django):
     assert found["uploads"] == {"/m/": "media"}
 
 
+def test_folders_in_a_volume_that_the_settings_name_are_created(django):
+    found = django(
+        "ICON_FOLDER = os.path.join(BASE_DIR, 'data', 'icons')\nA_DIR = BASE_DIR / 'data/a.db'"
+    ).keys
+    assert found["volumes"] == [
+        "/srv/@SERVICE@/data:data:rw,backup",
+        "/srv/@SERVICE@/data/icons:data/icons:rw",
+    ]
+
+
+def test_a_client_of_other_servers_is_marked(read):
+    assert "connects: [internet]" in read({"app.py": "import httpx\n" + FLASK}, "flask").open[0]
+
+
 def test_documents_of_wagtail_are_not_public(django):
     found = django("MEDIA_ROOT = 'm'\nMEDIA_URL = '/m/'\nINSTALLED_APPS += ['wagtail.documents']").keys
     assert "/m/images/" in found["uploads"]

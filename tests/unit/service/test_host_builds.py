@@ -124,7 +124,7 @@ def test_a_check_is_shown_when_it_changes(make, cache, tmp_path):
     notices = []
     for number, text in enumerate(("DEBUG is on", "DEBUG is on", "no issues")):
         release = make(
-            build=Build(check=["sh", "-c", "echo $SAID"]), variables={"SAID": text, "N": str(number)}
+            build=Build(check=["sh", "-c", "echo $SAID; exit $N"]), variables={"SAID": text, "N": str(number)}
         )
         notices += build(release, cache, tmp_path / "host")[1]
     assert [notice.splitlines()[-1] for notice in notices] == ["DEBUG is on", "no issues"]
