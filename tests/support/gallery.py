@@ -1,10 +1,15 @@
 """Add the project `gallery` of projects.py to a user's platform, and ask it what its habits have become."""
 
 import time
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
 
 import yaml
 
+from lab import Lab
 from tests.support import projects
+from tests.support.controller import Controller
 from tests.support.shop import Browser
 
 NAME = "gallery.example.org"
@@ -12,27 +17,29 @@ CATALOG = "inventory/group_vars/all/services.yml"
 YEAR = "public, max-age=31536000, immutable"
 
 
-def change(folder, edit):
+def change(folder: Path, edit: Callable[[dict[str, Any]], object]) -> None:
     """Let a function change the catalog of an inventory's folder."""
     catalog = yaml.safe_load((folder / CATALOG).read_text())
     edit(catalog["services"])
     (folder / CATALOG).write_text(yaml.safe_dump(catalog, sort_keys=False))
 
 
-def add(user, folder, **options):
+def add(user: Controller, folder: Path, **options: Any) -> None:
     """Write the project, and its entry into the inventory in a folder."""
     project = projects.gallery(user.home / "gallery", **options)
     user.tandem("new", str(folder), "--app", str(project), "--hostname", NAME)
     change(folder, lambda services: projects.complete_gallery(services["gallery"], folder))
 
 
-def browser(lab, user, name=NAME):
+def browser(lab: Lab, user: Controller, name: str = NAME) -> Browser:
+    """Return a browser for a name of the user's platform."""
     found = Browser(lab, lab.env()["edges"][0], name)
     found.trust((user.folder / "inventory/.secrets/ca/ca.pem").read_text())
     return found
 
 
-def check_static_files(client):
+def check_static_files(client: Browser) -> None:
+    """Assert what the build has seen, and how its files are served."""
     plain, hashed = (client.ask("GET", f"/static/{name}") for name in ("site.css", "site.0123456789ab.css"))
     assert (plain.text, plain.headers["cache-control"], hashed.headers["cache-control"]) == (
         "h1 {}",
@@ -46,7 +53,8 @@ def check_static_files(client):
     assert all(variables[name].startswith("Placeholder") for name in ("MAIL", "DB_PASSWORD"))
 
 
-def check_uploads(client):
+def check_uploads(client: Browser) -> None:
+    """Assert that all processes share the volume, and that no upload is served as a page."""
     assert client.ask("GET", "/media/released.txt").text == "released"  # of the migration
     page = "<script>alert(1)</script>"
     for name, kind in (

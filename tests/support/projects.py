@@ -4,6 +4,7 @@ import io
 import subprocess
 import tarfile
 from pathlib import Path
+from typing import Any
 
 GALLERY = """
 import os, pathlib, sys
@@ -156,7 +157,7 @@ def gallery(folder: Path, python: str = "", compiled: bool = False) -> Path:
     return folder
 
 
-def complete_gallery(entry: dict, inventory: Path) -> None:
+def complete_gallery(entry: dict[str, Any], inventory: Path) -> None:
     """Add to the entry that `tandem new` has written what only the user can know."""
     write(inventory, {"settings/gallery.py": "TITLE = 'of the inventory'\n"})
     entry |= {
