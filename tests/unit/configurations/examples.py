@@ -232,6 +232,11 @@ EXAMPLES = {
     # The catalog
     "Service.app": ["apps/python", "apps/tool.whl", "tool==1.2"],
     "Service.image": ["apps/image", "apps/image.tar", f"registry.example.org:5000/shop@sha256:{'0' * 64}"],
+    "release_values._python": ["3.13", "3.14"],
+    "release_values._node": [20, "24"],
+    "catalog_values.inner_path": ["web", "a/b.c"],
+    "release_values._public_folder": ["/static/", "/assets/v1.0/"],
+    "Service.uploads": [{"/media/": "media"}, {"/files/a.b/": "media/public"}],
     "Service.entrypoint": [[], ["./entry", "${PORT}"]],
     "image_values._inner_folder": ["/app/tmp", "/home/ä{b}$#/"],
     "Service.hosts": service_group,

@@ -30,7 +30,7 @@ CANDIDATES = 6
 # Hosts of every sixth example, if they are in one datacenter.
 NEAR = (0, 1, 0, 2, 0, 3)
 # Keys of a service that users reach.
-OF_ROUTES = {"cache", "hostnames", "ingress", "redirect_from", "strip_prefix"}
+OF_ROUTES = {"cache", "hostnames", "ingress", "redirect_from", "static_files", "strip_prefix", "uploads"}
 # Keys that a static site can have.
 OF_SITES = {"hostnames", "redirect_from", "routes", "static"}
 
@@ -97,6 +97,8 @@ class Maker:
             }
         if entry.keys() & OF_ROUTES:
             entry = {"port": port(self), "routes": ["/own/"], **entry}
+        if "uploads" in entry:
+            entry["volumes"] = [*entry.get("volumes", []), f"/srv/{self.service}:media"]
         if "command" in entry and self.random.random() < 0.3:
             # Applications that are no Python packages need both.
             entry |= {"app": self.random.choice(PROGRAMS), "jit": True}

@@ -29,7 +29,7 @@ def remove(variables, where):
             length = len(key or "")
         else:
             index = re.match(r"\[(\d+)]", rest) if isinstance(node, list) else None
-            key, length = (int(index[1]), index.end()) if index else (None, 0)
+            key, length = (int(index[1]), index.end()) if index and int(index[1]) < len(node) else (None, 0)
         if key is None:
             break
         found, node, rest = (node, key), node[key], rest[length:].removeprefix(".")

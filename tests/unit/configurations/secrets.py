@@ -108,6 +108,7 @@ def make_releases(secrets, platform):
     return {
         "changed": False,
         "releases": releases,
+        "on_hosts": [],
         "rolled_back": {},
         "deployment": {"time": 0, "by": "test", "commits": {}, "rejected": {}},
     }
