@@ -10,6 +10,7 @@ from typing import Any
 
 from ..problems import Report, Where, shown
 from ..releases.files import build_script
+from ..releases.layout import NODE_LOCKS
 from ..releases.sites import START
 from .project_files import ProjectFiles
 from .service import Service, source_kind
@@ -55,6 +56,6 @@ def check_site_folder(where: str, app: str, folder: str, files: ProjectFiles, re
         if START not in names:
             fix = f"name the folder with {START}, or a project whose package.json has a script `build`"
             report.refuse(where, f"{shown(app)} has no {START}", fix)
-    elif "package-lock.json" not in names:
+    elif not NODE_LOCKS.keys() & set(names):
         fix = f"run  npm install --package-lock-only --prefix {folder}"
         report.refuse(where, f"{shown(app)} has no package-lock.json", fix)

@@ -305,7 +305,7 @@ class _Maker:
         with tempfile.TemporaryDirectory(prefix="tandem-build-") as place:
             folder, archive = Path(place, "source"), Path(place, "static.tar")
             copy_files(item.app.folder, item.files, folder)
-            sites.pack(sites.build(folder, self.sandbox), archive)
+            sites.pack(sites.build(folder, self.cache, self.sandbox), archive)
             self.cache.add_static(item.static, archive)
 
     def _pack(self, item: Inputs) -> tuple[list[Wheel], dict[str, str]]:

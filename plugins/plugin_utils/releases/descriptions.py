@@ -16,7 +16,7 @@ from . import node_tools, runtimes, static_files
 from .cache import Cache
 from .dependencies import COMPILERS, Source
 from .inputs import Inputs
-from .node_projects import PNPM_SETTINGS, NodeProject, Packages
+from .node_projects import NodeProject, Packages
 from .sandbox import Sandbox
 from .settings import Build
 from .target import NODE
@@ -174,7 +174,4 @@ def _add_node(item: Inputs, stage: _Stage, cache: Cache, sandbox: Sandbox) -> No
         stage.runtimes[name] = tool.description(cache)
     prefix = Path(runtime.description()["programs"]["node"]).parents[1]
     stage.variables |= {"npm_config_nodedir": str(prefix), "npm_config_update_notifier": "false"}
-    if "pnpm" in tools:
-        names = {name.replace("-", "_"): value for name, value in PNPM_SETTINGS.items()}
-        kind = "npm" if item.node and item.node.pnpm <= 10 else "pnpm"
-        stage.variables |= {f"{kind}_config_{name}": value for name, value in names.items()}
+    stage.variables |= item.node.variables if item.node else {}

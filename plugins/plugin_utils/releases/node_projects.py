@@ -25,6 +25,7 @@ from .texts import read_text
 from .wheel import SCRIPT_NAME, Wheel, key_of
 
 PNPM_LOCK = "pnpm-lock.yaml"
+DEVELOPMENT = "--config.production=false"
 # The files that decide which packages are installed.
 MANIFESTS = re.compile(r"(.*/)?(package\.json|\.npmrc|.*\.(patch|tgz))")
 # With secrets, or for the developer's machine. Builds on hosts get the variables of the catalog.
@@ -87,6 +88,19 @@ class NodeProject:
             found.append(["npm", "run", "build", "--workspaces", "--if-present"])
         return found
 
+    @property
+    def variables(self) -> dict[str, str]:
+        """The settings of pnpm for commands that run scripts."""
+        kind = "npm" if self.pnpm <= 10 else "pnpm"
+        settings = PNPM_SETTINGS if self.pnpm else {}
+        return {f"{kind}_config_{name.replace('-', '_')}": value for name, value in settings.items()}
+
+    def build_here(self, cache: Cache, sandbox: Sandbox) -> None:
+        """Run the script `build` of a project of pnpm in its folder. Raises `NpmError` and `SandboxError`."""
+        self._install_with_pnpm(self.folder, cache, sandbox, [DEVELOPMENT])
+        pnpm = node_tools.of_pnpm(self.pnpm).program("pnpm", cache)
+        npm.run_pnpm(self.folder, sandbox, pnpm, self.variables, "run", "build")
+
     def own_programs(self) -> dict[str, str]:
         """Return the paths of the project's programs by name."""
         found = self.package.get("bin") or {}
@@ -133,9 +147,14 @@ class NodeProject:
         if not self.pnpm:
             npm.install(folder, sandbox, "--include=dev" if development else "--omit=dev", *hosts)
             return
-        settings = {**PNPM_SETTINGS, "node-version": node, "prefer-symlinked-executables": "true"}
-        arguments = ["install", "--frozen-lockfile", "--ignore-scripts", *hosts]
-        arguments += ["--config.production=false" if development else "--prod"]
+        options = [*hosts, DEVELOPMENT if development else "--prod", f"--config.node-version={node}"]
+        self._install_with_pnpm(folder, cache, sandbox, options)
+
+    def _install_with_pnpm(
+        self, folder: Path, cache: Cache, sandbox: Sandbox, options: Sequence[str]
+    ) -> None:
+        settings = {**PNPM_SETTINGS, "prefer-symlinked-executables": "true"}
+        arguments = ["install", "--frozen-lockfile", "--ignore-scripts", *options]
         arguments += [f"--config.{name}={value}" for name, value in settings.items()]
         arguments += [f"--store-dir={folder / '.pnpm-store'}"] if sandbox.branch else []
         npm.download(folder, sandbox, arguments, node_tools.of_pnpm(self.pnpm).program("pnpm", cache))

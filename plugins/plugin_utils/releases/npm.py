@@ -62,6 +62,17 @@ def run(folder: Path, sandbox: Sandbox, *arguments: str) -> None:
     _run(folder, sandbox, arguments, [], {})
 
 
+def run_pnpm(
+    folder: Path, sandbox: Sandbox, pnpm: Path, variables: Mapping[str, str], *arguments: str
+) -> None:
+    """Run the program `pnpm` in a folder, with further variables. Raises `NpmError` and `SandboxError`."""
+    with tempfile.TemporaryDirectory(prefix="tandem-programs-") as place:
+        programs = Path(place).resolve()
+        (programs / "pnpm").symlink_to(pnpm)  # for scripts that start other ones
+        search = {"PATH": f"{programs}{os.pathsep}{os.environ['PATH']}"}
+        _run(folder, sandbox, arguments, [pnpm.parents[1], programs], {**variables, **search}, pnpm)
+
+
 def _run(
     folder: Path,
     sandbox: Sandbox,
@@ -70,18 +81,18 @@ def _run(
     variables: Mapping[str, str],
     pnpm: Path | None = None,
 ) -> None:
-    program, environment = _program(), sandbox.environment()
+    program, environment = _program(), {**sandbox.environment(), **variables}
     search = os.environ["PATH"]
     node = None if sandbox.reads is None else _managed_node(NEUTRAL if sandbox.branch else folder, search)
     if node:  # the manager's files are hidden, so the build starts it directly
         program, readable = "npm", [*readable, node, node.parent / NPM_FILES]
-        environment["PATH"] = f"{node}{os.pathsep}{search}"
+        environment["PATH"] = f"{node}{os.pathsep}{variables.get('PATH', search)}"
     title = "pnpm" if pnpm else "npm"
     try:
         done = children.run(
             sandbox.wrap([str(pnpm or program), *arguments], folder, readable),
             cwd=folder,
-            env={**environment, **variables, "CI": "1", "npm_config_update_notifier": "false"},
+            env={**environment, "CI": "1", "npm_config_update_notifier": "false"},
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,

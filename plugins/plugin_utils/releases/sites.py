@@ -9,7 +9,10 @@ import tarfile
 from pathlib import Path
 
 from . import assets
+from .cache import Cache
 from .files import build_script
+from .layout import NODE_LOCKS
+from .node_projects import PNPM_LOCK, NodeProject
 from .sandbox import Sandbox
 from .texts import read_text
 
@@ -22,11 +25,13 @@ class SiteError(Exception):
     """A site can't be built; the message contains the problem and the fix."""
 
 
-def build(folder: Path, sandbox: Sandbox) -> Path:
+def build(folder: Path, cache: Cache, sandbox: Sandbox) -> Path:
     """Build a site in a copy of its folder, and return the folder with its pages. Raises `NpmError`, `SiteError`."""
     package = folder / "package.json"
     is_built = bool(build_script(read_text(package)))
-    if is_built:
+    if is_built and [name for name in NODE_LOCKS if (folder / name).exists()] == [PNPM_LOCK]:
+        NodeProject.read(folder, [PNPM_LOCK]).build_here(cache, sandbox)
+    elif is_built:
         assets.build(folder, sandbox)
     places = [folder / name for name in OUTPUTS] if is_built else [folder]
     found = next((place for place in places if (place / START).is_file()), None)

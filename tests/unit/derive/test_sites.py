@@ -74,10 +74,11 @@ def test_what_has_no_meaning_is_refused(site, changes, where, fix):
     assert list(problems) == [where] and fix in problems[where]
 
 
-def test_a_project_needs_its_lock(site):
+@pytest.mark.parametrize("lock", ["package-lock.json", "pnpm-lock.yaml"])
+def test_a_project_needs_its_lock(site, lock):
     site.files[f"{PROJECT}/site/package.json"] = '{"scripts": {"build": "vite build"}}'
     assert "npm install --package-lock-only" in refused(site)["docs.app"]
-    site.files[f"{PROJECT}/site/package-lock.json"] = "{}"
+    site.files[f"{PROJECT}/site/{lock}"] = "{}"
     assert site.problems == []
 
 

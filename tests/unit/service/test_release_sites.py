@@ -11,7 +11,17 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build imp
     make_all,
 )
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache
+from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sandbox import Sandbox
 
+from tests.support.projects import write
+
+PNPM_LOCK = """\
+lockfileVersion: '9.0'
+settings: {autoInstallPeers: true, excludeLinksFromLockfile: false}
+importers:
+  .: {devDependencies: {tool: {specifier: 'workspace:*', version: 'link:tool'}}}
+  tool: {}
+"""
 NPM = """#!/bin/sh -e
 [ "$1" = ci ] || { mkdir -p build/guide; cp page.html build/index.html; echo Hi > 'build/guide/first steps.html'; }
 """
@@ -55,6 +65,25 @@ def test_a_site_is_built_by_npm(cache, tmp_path, monkeypatch, output):
         (tmp_path / "site" / name).write_text('{"scripts": {"build": "generate"}}')
     (release,) = make_all([App("site", "site", str(tmp_path / "site"))], cache)
     assert pages(release).keys() == {"index.html", "guide/first steps.html"}
+
+
+@pytest.mark.parametrize("pnpm", ["10.34.10", "12.30.1"])
+def test_a_site_is_built_by_pnpm_with_the_packages_of_its_workspace(cache, tmp_path, pnpm):
+    scripts = {"build": "pnpm run pages", "pages": "generate"}
+    package = {
+        "packageManager": f"pnpm@{pnpm}",
+        "scripts": scripts,
+        "devDependencies": {"tool": "workspace:*"},
+    }
+    files = {
+        "package.json": json.dumps(package),
+        "pnpm-workspace.yaml": "packages: [tool]\n",
+        "pnpm-lock.yaml": PNPM_LOCK,
+        "tool/package.json": json.dumps({"name": "tool", "bin": {"generate": "generate.sh"}}),
+        "tool/generate.sh": "#!/bin/sh\nmkdir dist; echo Hi > dist/index.html",
+    }
+    (release,) = make_all([App("site", "site", str(write(tmp_path / "site", files)))], cache, Sandbox.find())
+    assert pages(release).keys() == {"index.html"}
 
 
 def test_a_folder_has_all_its_pages(cache, tmp_path):
