@@ -159,6 +159,13 @@ def main() -> None:
         if not waiting or time.monotonic() > deadline:
             break
         time.sleep(1)
+    for address in sorted(
+        {address for found in answers.values() for address in found if found[address] == "400"}
+    ):
+        module.warn(
+            f"{address} answers 400. Next: if users get that too, the service may not accept this host name (Django: "
+            "ALLOWED_HOSTS); `tandem logs SERVICE` tells"
+        )
     if waiting:
         lines = [
             f"{url(request)} through {request['host']} ({request['address']}): {answers[request['host']][url(request)]}"
@@ -170,13 +177,6 @@ def main() -> None:
             + "\nNext: status 500 comes from the service, and `tandem logs SERVICE` has its exception. For others: "
             "`tandem ps`, and on that edge `journalctl -u nginx -u haproxy -n 50`.",
             answers=answers,
-        )
-    for address in sorted(
-        {address for found in answers.values() for address in found if found[address] == "400"}
-    ):
-        module.warn(
-            f"{address} answers 400. Next: if users get that too, the service may not accept this host name (Django: "
-            "ALLOWED_HOSTS); `tandem logs SERVICE` tells"
         )
     module.exit_json(changed=False, answers=answers)
 

@@ -21,6 +21,16 @@ HOST = EDGES[0]
 WAGTAIL, NEXT, NEST, PNPM = "wagtail==7.4", "create-next-app@16.4.3", "@nestjs/cli@12.0.15", "pnpm@10.34.10"
 QUIET = {"NEXT_TELEMETRY_DISABLED": "1", "DO_NOT_TRACK": "1"}
 FONT_HOSTS = ("fonts.googleapis.com", "fonts.gstatic.com")
+FAILING = """
+import os
+
+if "CAUSE" in os.environ:
+    raise LookupError(os.environ["CAUSE"])
+
+def app(request, start):
+    start(os.environ["STATUS"], [])
+    return []
+"""
 FONTS = """
 import http.server, ssl, sys
 
@@ -146,6 +156,30 @@ def test_a_failed_migration_shows_its_exception(lab, user, deployed):
     change(user.folder, lambda services: services["gallery"]["environment"].pop("BROKEN"))
     assert run.rc and "LookupError: the gallery lacks its frames" in run.shown
     assert browser(lab, user).ask("GET", "/").status == 200
+
+
+def test_all_services_that_do_not_start_or_do_not_answer_are_named(user, deployed):
+    projects.write(user.home / "failing", {"requirements.lock": "", "app.py": FAILING})
+    entries = {
+        name: {"app": "../failing", "hosts": "app", "wsgi": "app:app", "health": "tcp"}
+        | {"port": port, "hostnames": [f"{name}.example.org"], "routes": ["/"]}
+        for name, port in (("one", 6000), ("two", 6100))
+    }
+
+    def deploy_with(**variables):
+        for name, entry in entries.items():
+            entry["environment"] = variables[name]
+        change(user.folder, lambda services: services.update(entries))
+        return deploy(user, check=False)
+
+    try:
+        run = deploy_with(one={"CAUSE": "the first"}, two={"CAUSE": "the second"})
+        assert run.rc and "LookupError: the first" in run.shown and "LookupError: the second" in run.shown
+        run = deploy_with(one={"STATUS": "400 No"}, two={"STATUS": "500 No"})
+        assert run.rc and re.search(r"two\.example\.org\S* .*500", run.shown), run.shown
+        assert re.search(r"one\.example\.org\S* answers 400", words(run)), run.shown
+    finally:
+        change(user.folder, lambda services: [services.pop(name) for name in entries])
 
 
 # -- generated projects --------------------------------------------------------------------------------

@@ -34,7 +34,8 @@ NO_NETWORK = re.compile(
     r"|name resolution|Could not resolve|Network is unreachable|Connection refused"
 )
 NETWORK = {
-    False: "Builds have no network and no database. If it needs the internet, add  network: true  to `build`",
+    False: "Builds have no network and no database. If it needs the internet, add  network: true  to `build`; for a "
+    "preview also  connects: [internet]  to platform_previews",
     True: "With `build.network`, it may connect to the internet and to all in `connects`, not to its database",
 }
 PACKAGES = (

@@ -19,6 +19,7 @@ from pydantic import AfterValidator, Field
 from .catalog_values import Environment
 from .copies import Copied, Target, copied, family
 from .names import WILDCARD, is_dns_name
+from .networks import INTERNET, Connects
 from .schema import Strict, wrong
 
 # Below the ports that the kernel gives to connections.
@@ -58,6 +59,14 @@ class Previews(Strict):
         Field(
             default_factory=dict,
             description="Which copy previews call in the place of a service, as in `{products: products-staging}`.",
+        ),
+    ]
+    connects: Annotated[
+        Connects,
+        Field(
+            default_factory=list,
+            description="What all previews may connect to outside the platform, as in the catalog. Without `internet` "
+            "here, `build.network` has no effect in previews.",
         ),
     ]
 
@@ -198,6 +207,11 @@ def entries(preview: Preview, original: Original, settings: Previews, app: str |
         if name == preview.name:
             entry["app"] = app or entry["app"]
             entry["environment"] = {**entry.get("environment", {}), **settings.environment}
+            entry |= (
+                {"connects": list(settings.connects)} if settings.connects and not entry.get("static") else {}
+            )
+        if isinstance(entry.get("build"), Mapping) and INTERNET not in settings.connects:
+            entry["build"] = {**entry["build"], "network": False}
     found.unset = {
         name: left
         for name, variables in found.unset.items()

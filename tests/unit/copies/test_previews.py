@@ -107,6 +107,17 @@ def test_no_metrics_are_read_from_the_database_of_a_preview(given):
     assert databases(given(preview()).platform) == databases(given().platform)
 
 
+@pytest.mark.parametrize(("connects", "builders"), [([], 1), (["192.0.2.9:25"], 1), (["internet"], 2)])
+def test_the_build_of_a_preview_has_a_network_only_if_the_preview_has_the_internet(given, connects, builders):
+    given.shop.services["orders"] |= {"build": {"commands": [["make"]], "network": True}}
+    given.shop.platform["platform_previews"]["connects"] = connects
+    one = preview()
+    platform = given(one, apps=[(one.name, given.shop.services["orders"]["app"])]).platform
+    networks = [app["settings"].get("build", {}).get("network") for app in platform["apps"]]
+    assert networks.count(True) == builders
+    assert all(text in platform["network"]["connections"][one.name] for text in connects)
+
+
 def test_a_preview_is_a_service_like_others_but_nobody_is_called_for_it(given):
     one = preview()
     before, found = given().platform, given(one).platform
