@@ -88,7 +88,7 @@ def _without_starters(line: str) -> str:
 
 def command_of(line: str) -> tuple[dict[str, str], list[str]]:
     """Return the variables that a line sets, and its command; a shell starts it if it needs one."""
-    line = PORT.sub("${PORT}", line).replace("0.0.0.0", "127.0.0.1")  # noqa: S104
+    line = PORT.sub("${PORT}", line).replace("0.0.0.0", "127.0.0.1")  # noqa: S104  # removed, not bound
     try:
         words = [] if OF_SHELL.search(line) else shlex.split(line)
     except ValueError:

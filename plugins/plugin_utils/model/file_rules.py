@@ -16,7 +16,7 @@ from .service_paths import claimed, hostnames, is_below
 
 STATIC = "/static/"
 # NGINX does not see these folders of its host.
-HIDDEN_FROM_EDGES = ("/home", "/root", "/tmp", "/var/tmp")  # noqa: S108
+HIDDEN_FROM_EDGES = ("/home", "/root", "/tmp", "/var/tmp")  # noqa: S108  # only compared
 
 
 def served_volume(service: Service, folder: str) -> tuple[Mount, str] | None:

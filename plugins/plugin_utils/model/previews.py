@@ -207,9 +207,8 @@ def entries(preview: Preview, original: Original, settings: Previews, app: str |
         if name == preview.name:
             entry["app"] = app or entry["app"]
             entry["environment"] = {**entry.get("environment", {}), **settings.environment}
-            entry |= (
-                {"connects": list(settings.connects)} if settings.connects and not entry.get("static") else {}
-            )
+            if settings.connects and not entry.get("static"):
+                entry["connects"] = list(settings.connects)
         if isinstance(entry.get("build"), Mapping) and INTERNET not in settings.connects:
             entry["build"] = {**entry["build"], "network": False}
     found.unset = {

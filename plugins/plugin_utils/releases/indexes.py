@@ -94,6 +94,7 @@ def _read(url: str, page: str, context: ssl.SSLContext) -> tuple[bytes, str]:
     """Return the content at an address, and the address after redirects. Only the page's own host gets its login."""
     address, index = urlsplit(url), urlsplit(page)
     plain = urlunsplit(address._replace(netloc=address.netloc.rpartition("@")[2], fragment=""))
+    # S310: `_links` gives file: addresses only for folders of the lock or of pip's settings, never for a page.
     request = urllib.request.Request(plain, headers={"Accept": "text/html, */*;q=0.1"})  # noqa: S310
     login = None
     if index.username and (address.scheme, address.hostname) == (index.scheme, index.hostname):
