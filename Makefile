@@ -14,6 +14,7 @@ MINUTES ?= 30
 INVENTORY ?=
 FAULTS ?=
 ROUNDS ?= 5
+SEED ?= 1
 RESUME ?=
 DEPLOYED ?=
 ROWS ?=
@@ -96,6 +97,10 @@ packages: setup ## Build VictoriaLogs, which Debian lacks, once per user (less t
 .PHONY: faults
 faults: setup ## Run every fault ROUNDS times on the running lab (two hours), or some: FAULTS="kill-primary full-disk"; RESUME=1 continues
 	@$(PYTEST) tests/faults -v -s --rounds $(ROUNDS) $(if $(RESUME),--resume) $(if $(FAULTS),-k '$(subst $(space), or ,$(strip $(FAULTS)))')
+
+.PHONY: kills
+kills: setup ## Kill deploy, grow, secrets rotate and restore at random tasks on new hosts: ROUNDS rounds from SEED, for at most MINUTES
+	@$(PYTEST) tests/kills -v -s -x --seed $(SEED) --seeds $(ROUNDS) --minutes $(MINUTES)
 
 .PHONY: upgrade
 upgrade: setup packages ## Deploy an earlier version on a new lab (DEPLOYED=99bccd7d or ed14efa), store data, upgrade under load, and test the data; some tests with TESTS="releases messages"

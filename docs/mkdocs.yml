@@ -23,6 +23,7 @@ nav:
       - docs/compose.md
       - docs/catalog.md
       - docs/inventory.md
+      - docs/servers.md
       - docs/commands.md
       - docs/architecture.md
   - Deploy and operate services:
@@ -40,6 +41,7 @@ nav:
       - sdk/README.md
       - docs/apps.md
   - Operate the platform:
+      - docs/mistakes.md
       - docs/status.md
       - docs/alerts.md
       - docs/logs.md

@@ -14,10 +14,16 @@
 - name: Check that no other component needs a change
   import_playbook: plays/selected_services.yml
 
+- name: Review the deployment
+  import_playbook: plays/review.yml
+
 - name: Save new secrets on the hosts
   import_playbook: plays/secrets.yml
   vars:
     secrets_compared: true
+
+- name: Record the deployment
+  import_playbook: plays/record.yml
 
 - name: Read the state of the hosts
   import_playbook: plays/state.yml

@@ -14,6 +14,10 @@
   import_playbook: plays/lock.yml
   tags: [always]
 
+- name: Review the deployment
+  import_playbook: plays/review.yml
+  tags: [always]
+
 # On all hosts: if one does not answer, this must fail, too.
 - name: Check the state
   hosts: platform

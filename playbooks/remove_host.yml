@@ -33,6 +33,16 @@
         quiet: true
       run_once: true
 
+    - name: Remove the host from the record
+      tandem.platform.review:
+        step: remove_host
+        host: "{{ leaving }}"
+      run_once: true
+      register: reviewed
+
+- name: Record the deployment
+  import_playbook: plays/record.yml
+
 - name: Drain the host and power it off
   hosts: "{{ host | default('none') }}"
   gather_facts: false

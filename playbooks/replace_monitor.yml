@@ -15,6 +15,10 @@
   import_playbook: plays/compare.yml
   tags: [always]
 
+- name: Review the deployment
+  import_playbook: plays/review.yml
+  tags: [always]
+
 # On all hosts: if the host of the monitor does not answer, this must fail, too.
 - name: Check the state
   hosts: platform

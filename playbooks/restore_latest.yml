@@ -16,6 +16,12 @@
   import_playbook: plays/compare.yml
   tags: [always]
 
+- name: Review the deployment
+  import_playbook: plays/review.yml
+  tags: [always]
+  vars:
+    review_step: restore
+
 # Without data on a node, its host is new. An interrupted run leaves the data that it has restored, and its state.
 - name: Check the state
   hosts: data:witness

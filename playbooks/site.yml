@@ -15,6 +15,10 @@
   import_playbook: plays/lock.yml
   tags: [always]
 
+- name: Review the deployment
+  import_playbook: plays/review.yml
+  tags: [always]
+
 - name: Read the previews
   import_playbook: plays/previews.yml
   tags: [always]
@@ -24,6 +28,10 @@
   tags: [always]
   vars:
     secrets_compared: true
+
+- name: Record the deployment
+  import_playbook: plays/record.yml
+  tags: [always]
 
 - name: Read the state of the hosts
   import_playbook: plays/state.yml

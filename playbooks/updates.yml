@@ -51,6 +51,7 @@
         name: pgbackrest
         state: latest
         only_upgrade: true
+        lock_timeout: 600
         update_cache: true
       loop: "{{ groups['data'] + groups['witness'] }}"
       delegate_to: "{{ item }}"

@@ -45,6 +45,6 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - name: Deploy
-        run: tandem deploy "$SERVICE"
+        run: tandem deploy --yes "$SERVICE"
         env:
           TANDEM_RECOVERY_KEY: ${{ secrets.TANDEM_RECOVERY_KEY }}

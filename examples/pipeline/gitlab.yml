@@ -45,7 +45,7 @@ deploy:
   resource_group: production
   interruptible: false
   script:
-    - tandem deploy "$SERVICE"
+    - tandem deploy --yes "$SERVICE"
 
 .preview:
   stage: deploy

@@ -13,3 +13,13 @@
         patience: "{{ lock_patience | default(0) }}"
         what: "{{ lock_what | default('deploying ' ~ (service | default('the platform', true))) }}"
       run_once: true
+
+    # A host that the limit leaves out may be one to which nobody can log in.
+    - name: Lock the host that runs without a limit lock
+      tandem.platform.deploy_lock:
+        patience: "{{ lock_patience | default(0) }}"
+        what: "{{ lock_what | default('deploying ' ~ ansible_limit) }}"
+      delegate_to: "{{ reach.first }}"
+      ignore_unreachable: true
+      run_once: true
+      when: reach.first not in ansible_play_hosts

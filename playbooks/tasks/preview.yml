@@ -12,6 +12,13 @@
     seen: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, ['secret_copy', 'seen']))) }}"
   run_once: true
 
+- name: Check that the inventory is deployed
+  tandem.platform.review:
+    step: preview
+  run_once: true
+  register: reviewed
+
+# Also for platforms without a record, and after a deployment that has failed.
 - name: Check that the catalog is deployed
   ansible.builtin.assert:
     that: wanted | symmetric_difference(found) | length == 0

@@ -7,12 +7,19 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from typing import Any
 
 from ansible.plugins.action import ActionBase
 
 from ..plugin_utils.known_state import known_state
+
+# After the first boot, unattended-upgrades has the lock for some minutes.
+LOCK_SECONDS = 900
+LOCKED = re.compile(r"Could not get lock|Unable to acquire the dpkg frontend lock|Failed to lock")
+WAIT = f"Another program has used apt for {LOCK_SECONDS // 60} minutes. Next: wait until it ends, and run this again."
+LOOK = "Next: `apt-get update` and `apt-cache policy` on the host show what its repositories offer."
 
 
 def with_fresh_lists(install: Callable[[int], dict[str, Any]], valid_for: int) -> dict[str, Any]:
@@ -21,7 +28,12 @@ def with_fresh_lists(install: Callable[[int], dict[str, Any]], valid_for: int) -
     ``install`` takes the seconds for which lists are taken as fresh: a repository may have got the package since.
     """
     done = install(valid_for)
-    return install(0) if done.get("failed") and valid_for else done
+    return install(0) if done.get("failed") and valid_for and not is_locked(done) else done
+
+
+def is_locked(failure: dict[str, Any]) -> bool:
+    """Return whether apt has failed because another program has its lock."""
+    return LOCKED.search(f"{failure.get('msg', '')} {failure.get('stderr', '')}") is not None
 
 
 class ActionModule(ActionBase):
@@ -54,6 +66,7 @@ class ActionModule(ActionBase):
                 "update_cache": True,
                 "cache_valid_time": valid_for,
                 "install_recommends": False,
+                "lock_timeout": LOCK_SECONDS,
                 "policy_rc_d": self._task.args.get("policy_rc_d"),
             }
             done: dict[str, Any] = self._execute_module(
@@ -63,9 +76,7 @@ class ActionModule(ActionBase):
 
         installed = with_fresh_lists(install, self._task.args.get("cache_valid_time", 3600))
         if installed.get("failed"):
-            fix = (
-                "Next: `apt-get update` and `apt-cache policy` on the host show what its repositories offer."
-            )
+            fix = WAIT if is_locked(installed) else LOOK
             return {**installed, "missing": missing, "msg": f"{installed.get('msg', '')}. {fix}"}
         result["cache_updated"] = installed.get("cache_updated", False)
         return result

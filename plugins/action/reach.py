@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+from itertools import takewhile
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
@@ -28,18 +29,23 @@ class ActionModule(ActionBase):
         variables = task_vars or {}
         result: dict[str, Any] = super().run(tmp, variables)
         names = [str(name) for name in variables.get("ansible_play_hosts_all", [])]
+        # With a limit, also the hosts before the first one: they have the lock of deployments.
+        platform = [str(name) for name in variables.get("groups", {}).get("platform", [])]
+        before = list(takewhile(lambda name: name not in names, platform)) if set(names) & set(platform) else []
         hostvars = variables.get("hostvars", {})
         commands = {
             name: command
-            for name in names
+            for name in (*before, *names)
             if (command := ssh_command(self, name, hostvars[name])) is not None
         }
-        reasons = unreachable(targets_of(commands), commands, float(self._task.args.get("timeout", 2)))
+        silent = unreachable(targets_of(commands), commands, float(self._task.args.get("timeout", 2)))
+        reasons = {name: reason for name, reason in silent.items() if name in names}
+        first = next((name for name in (*before, *names) if name not in silent), "")
         if names and len(reasons) == len(names) and self._task.args.get("required", True):
             raise AnsibleActionFail(
                 "No host answers on its SSH port: "
                 + "; ".join(f"{name}: {reason}" for name, reason in reasons.items())
                 + ". Next: check the network between here and the hosts, and that they run."
             )
-        result.update(changed=False, excluded=list(reasons), left_out=list(reasons), reasons=reasons)
+        result.update(changed=False, excluded=list(reasons), left_out=list(reasons), reasons=reasons, first=first)
         return result

@@ -17,6 +17,7 @@ from ansible.plugins.callback.default import CallbackModule as DefaultCallback
 from ansible_collections.tandem.platform.plugins.plugin_utils.output import inheritance
 from ansible_collections.tandem.platform.plugins.plugin_utils.output.live_line import LiveLine
 from ansible_collections.tandem.platform.plugins.plugin_utils.output.progress import (
+    ASKING_ACTIONS,
     Stage,
     about,
     debug_text,
@@ -124,6 +125,7 @@ class CallbackModule(DefaultCallback):
         super()._task_start(task, prefix)
         if self._stage:
             self._stage.task = task.get_name().strip()
+            self._stage.may_ask = task.action in ASKING_ACTIONS
             self._stage.waiting.clear()
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:

@@ -46,6 +46,10 @@ left_out:
   type: list
   elements: str
   returned: success
+first:
+  description: The first host of the platform that answers, also if a limit leaves it out.
+  type: str
+  returned: success
 reasons:
   description: Why, by host.
   type: dict

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import secret_copy
+from ..module_utils import deployment_record, secret_copy
 
 DOCUMENTATION = r"""
 module: secret_copy
@@ -56,6 +56,14 @@ seen:
   description: What the host knows of its platform, with the encrypted copy if the controller lacks it.
   type: dict
   returned: when C(step) is C(read)
+new:
+  description: Whether no platform was deployed to the host.
+  type: bool
+  returned: when C(step) is C(read)
+deployed:
+  description: The record of what was deployed, for M(tandem.platform.review).
+  type: dict
+  returned: when C(step) is C(read)
 """
 
 
@@ -72,7 +80,9 @@ def main() -> None:
     )
     parameters = module.params
     if parameters["step"] == "read":
-        module.exit_json(changed=False, seen=secret_copy.read(parameters["known"]))
+        seen = secret_copy.read(parameters["known"])
+        new = not (seen["record"] or seen["authority"])
+        module.exit_json(changed=False, seen=seen, new=new, deployed=deployment_record.read())
     record = parameters["record"]
     changed = secret_copy.outdated(record)
     try:

@@ -72,6 +72,7 @@ class Listener:
     ``by_name``: the component accepts only client certificates whose names `allowed_clients` returns.
     ``only_root``: no other user of a host of the component may connect, because the port has no authentication.
     ``tracked``: whether the kernel remembers its connections, as it has to for those that a host begins itself.
+    ``reserved``: nothing listens here; only services can't have the port.
     """
 
     name: str
@@ -87,6 +88,7 @@ class Listener:
     by_name: bool = False
     only_root: bool = False
     tracked: bool = True
+    reserved: bool = False
 
     @property
     def ports(self) -> range:
@@ -147,6 +149,8 @@ class Component:
     certificates: tuple[Certificate, ...] = ()
     # Names that services can't have, because units or Unix users of the component have them, besides its own name.
     reserved_names: tuple[str, ...] = ()
+    # Patterns of files that another installation of its program has. A new server with them needs a confirmation.
+    takes_over: tuple[str, ...] = ()
     # Alerting rules: a file below `roles/`.
     alerts: str | None = None
     # Data for playbooks: `platform.KEY`, and `platform.views[HOST].KEY`.

@@ -45,6 +45,7 @@ from .views.metrics import metrics_view, scrape_jobs
 from .views.network import isolation_view, network_view
 from .views.packages import packages_view
 from .views.secrets import secrets_view
+from .views.server import public_addresses_view, server_view
 from .views.services import apps_view, smoke_requests
 
 
@@ -162,9 +163,11 @@ def _views(model: Model, warnings: list[str]) -> dict[str, Any]:
         "name": platform.name,
         "domain": platform.domain,
         "public_names": list(platform.public_names),
+        "public_addresses": public_addresses_view(model),
         "secrets_dir": platform.secrets_dir,
         "project_dir": platform.project_dir,
         "observability": platform.observability,
+        "confirm_changes": platform.confirm_changes,
         "guarantee": guarantee(platform, model.inventory),
         "unused": {
             component.name: {
@@ -185,6 +188,7 @@ def _views(model: Model, warnings: list[str]) -> dict[str, Any]:
                 "firewall": firewall_view(host, model),
                 "packages": packages_view(host, model),
                 "isolation": isolation_view(host, model),
+                "server": server_view(host, model),
                 **{
                     key: view(host, model)
                     for component in components

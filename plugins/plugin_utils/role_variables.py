@@ -29,6 +29,16 @@ def options(role: str) -> dict[str, dict[str, Any]]:
     return {name: option for point in points.values() for name, option in point.get("options", {}).items()}
 
 
+def of_roles(names: Iterable[str], idle: Iterable[str] = ()) -> Iterator[tuple[str, dict[str, Any]]]:
+    """Yield the variables that belong to a role, each with its option. `idle`: roles that are not deployed."""
+    known = {path.parent.parent.name for path in ROLES.glob("*/meta/argument_specs.yml")}
+    roles = sorted(known - set(idle))
+    for name in names:
+        found = [options(role) for role in roles if name.startswith(f"{role}_")]
+        if option := next((item[name] for item in found if name in item), None):
+            yield name, option
+
+
 def refused(
     variables: Mapping[str, Any],
     render: Callable[[Any], Any],
@@ -40,15 +50,9 @@ def refused(
     `render` evaluates a value. If it raises one of `errors`, the value needs what is only known later. `idle`: roles
     that are not deployed.
     """
-    known = {path.parent.parent.name for path in ROLES.glob("*/meta/argument_specs.yml")}
-    roles = sorted(known - set(idle))
-    for name, value in variables.items():
-        found = [options(role) for role in roles if name.startswith(f"{role}_")]
-        option = next((item[name] for item in found if name in item), None)
-        if option is None:
-            continue
+    for name, option in of_roles(variables, idle):
         try:
-            problem = _problem(name, option, render(value))
+            problem = _problem(name, option, render(variables[name]))
         except errors:
             continue
         if problem:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import sys
 from collections.abc import Mapping
 from pathlib import Path
@@ -11,10 +12,11 @@ from typing import Any
 import click
 import yaml
 
+from tandem_cli.addressing import address_variables, private_network
 from tandem_cli.catalog import Loader
-from tandem_cli.hosts import hosts_text
+from tandem_cli.hosts import hosts_text, servers_of
 from tandem_cli.inventory import GROW, HOSTS, LARGER, PLATFORM, Host, host_variables, hosts_block, sites_block
-from tandem_cli.running import change, playbook_options
+from tandem_cli.running import change, playbook_options, yes_option
 
 NAME = "node1"
 MOST = 2
@@ -36,6 +38,16 @@ def first_host(file: Path) -> Host | None:
         return None
 
 
+def addresses_of(file: Path, first: Host, hosts: list[str]) -> dict[str, dict[str, Any]]:
+    """Return the variables with the addresses of new hosts. They use a private network only if the first one does."""
+    named = re.search(r"(?m)^ +ansible_user: (\w[\w.-]*)$", file.read_text(encoding="utf-8"))
+    user = named[1] if named else None
+    asked = [first["ansible_host"], *hosts] if "platform_public_address" in first else hosts
+    servers = servers_of(asked, user)
+    shared = private_network(servers, user) if asked != hosts else {}
+    return address_variables({host: servers[host] for host in hosts}, shared)
+
+
 def added(inventory: Path, hosts: list[str], datacenters: int) -> dict[Path, str]:
     """Return the files that change, with their new texts; none if they have the hosts already.
 
@@ -44,7 +56,8 @@ def added(inventory: Path, hosts: list[str], datacenters: int) -> dict[Path, str
     files = [inventory / Path(path).relative_to("inventory") for path in (HOSTS, PLATFORM)]
     first = first_host(files[0])
     before = [first or {"ansible_host": "ADDRESS", "platform_site": "dc1"}]
-    after = before + host_variables(hosts, datacenters, start=1)
+    addresses = addresses_of(files[0], first, hosts) if first else {}
+    after = before + host_variables(hosts, datacenters, addresses, start=1)
     places = [host.get("platform_address", host["ansible_host"]) for host in after]
     if len(set(places)) < len(places):
         raise click.UsageError(f"{places[0]} is the first host. Name only the new ones")
@@ -76,6 +89,7 @@ def added(inventory: Path, hosts: list[str], datacenters: int) -> dict[Path, str
     show_default=True,
     help="1: the new hosts, one or two, are in the datacenter of the first one.",
 )
+@yes_option
 @playbook_options
 def grow(hosts: str | None, datacenters: int, **options: Any) -> None:
     """Deploy the hosts that were added to a smaller platform, without an interruption. Run it again if it fails.

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -53,7 +53,10 @@ Host = Mapping[str, Any]
 
 @dataclass(frozen=True)
 class Answers:
-    """What `tandem new` was told. `hosts`: addresses or aliases; `user`: for SSH, if it was chosen."""
+    """What `tandem new` was told. `hosts`: addresses or aliases; `user`: for SSH, if it was chosen.
+
+    `addresses`: variables of the hosts that have more than one address.
+    """
 
     name: str
     hosts: Sequence[str]
@@ -61,6 +64,7 @@ class Answers:
     operators: str
     user: str | None
     observability: bool
+    addresses: Mapping[str, Host] = field(default_factory=dict)
 
 
 OPERATORS = "# Operators may use SSH, Grafana and the log pages.\n"
@@ -68,6 +72,10 @@ ISOLATION = "# Services connect only to what their entries name; `tandem status`
 KNOWN_NAMES = """\
 # With `ingress: haproxy`, services receive only requests for known host names, as behind NGINX.
 platform_gateway: {known_names: true}
+"""
+CONFIRM_CHANGES = """\
+# Runs that remove or revert something ask first. Without a terminal, they need --yes.
+platform_confirm_changes: true
 """
 
 
@@ -77,13 +85,15 @@ def firewall(operators: str, isolation: bool = True) -> str:
     return f"platform_firewall: {flow(known | ({'isolation': True} if isolation else {}))}\n"
 
 
-def host_variables(hosts: Sequence[str], datacenters: int, start: int = 0) -> list[Host]:
+def host_variables(
+    hosts: Sequence[str], datacenters: int, addresses: Mapping[str, Host], start: int = 0
+) -> list[Host]:
     """Return the variables of hosts: how they are reached, and their sites. `start`: how many hosts are before them."""
     found: list[Host] = []
     for host, site in zip(hosts, SITES[datacenters][start:], strict=False):
         address = address_of(host) or host
         alias = {} if address == host else {"platform_address": address}
-        found.append({"ansible_host": host, **alias, "platform_site": site})
+        found.append({"ansible_host": host, **addresses.get(host, alias), "platform_site": site})
     return found
 
 
@@ -125,7 +135,7 @@ def hosts_file(answers: Answers) -> str:
     """Return the text of the file with the hosts."""
     user = ssh_user(answers.hosts, answers.user)
     variables = f"  vars:\n    {flow({'ansible_user': user})[1:-1]}\n" if user else ""
-    block = hosts_block(host_variables(answers.hosts, answers.datacenters))
+    block = hosts_block(host_variables(answers.hosts, answers.datacenters, answers.addresses))
     return f"---\n{GROW if len(answers.hosts) == 1 else LARGER}all:\n{variables}  children:\n{block}"
 
 
@@ -138,11 +148,11 @@ platform_name: {label(folder.resolve().name, "platform", 63)}
 platform_domain: {answers.name}  # hosts are named HOST.{answers.name}
 platform_public_names: [{answers.name}]
 """,
-        sites_block(host_variables(answers.hosts, answers.datacenters)),
+        sites_block(host_variables(answers.hosts, answers.datacenters, answers.addresses)),
         'platform_project_dir: "{{ inventory_dir }}/.."\n',
     ]
     parts.append(f"{OPERATORS if answers.operators else ''}{ISOLATION}{firewall(answers.operators)}")
-    parts.append(KNOWN_NAMES)
+    parts += [KNOWN_NAMES, CONFIRM_CHANGES]
     if not answers.observability:
         parts.append(NO_OBSERVABILITY)
     if len(answers.hosts) == 1:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import re
 import sys
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
 from pathlib import Path
 
@@ -13,8 +13,9 @@ import click
 import yaml
 
 from tandem_cli import catalog
+from tandem_cli.addressing import address_variables, private_network
 from tandem_cli.application import Application, NotLocked, NotReady
-from tandem_cli.hosts import addresses, choose_observability, hosts_text
+from tandem_cli.hosts import Server, addresses, choose_observability, hosts_text, servers_of
 from tandem_cli.inventory import HOSTS, NO_OBSERVABILITY, PLATFORM, Answers, firewall, ssh_user, write_files
 from tandem_cli.locks import lock_packages
 from tandem_cli.networks import networks, outside, own_addresses
@@ -197,11 +198,29 @@ def count_datacenters(hosts: str, wanted: int | None) -> int:
     return wanted or (2 if count == 3 else 1)
 
 
-def with_observability(file: Path, hosts: str, user: str | None) -> bool:
+def with_observability(file: Path, servers: Mapping[str, Server | None]) -> bool:
     """Return whether a platform has metrics, logs and alerts: what its file says, or what its hosts have memory for."""
     if file.exists():
         return NO_OBSERVABILITY not in file.read_text(encoding="utf-8")
-    return choose_observability(hosts.split()[:2], ssh_user(hosts.split(), user), file)
+    return choose_observability(dict(list(servers.items())[:2]), file)
+
+
+def check(folder: Path, servers: Mapping[str, Server | None]) -> None:
+    """Validate the inventory, and examine the servers that were named, if they answer. Exits if it is invalid."""
+    options = {"inventory": [str(folder / "inventory")], "check": False, "diff": False, "verbose": 0, "extra_vars": []}
+    if code := execute("validate", options, plays=False):
+        click.echo("Next: correct this, then run the same command again", err=True)
+        sys.exit(code)
+    enter = "" if folder.resolve() == Path.cwd() else f"cd {folder}, and "
+    if silent := [host for host, server in servers.items() if not server]:
+        click.echo(
+            f"The servers were not examined: `ssh {silent[0]}` does not log in without a question. When it does, run "
+            "tandem doctor"
+        )
+    elif servers and execute("doctor", options, plays=False):
+        click.echo(f"The inventory is valid, but the servers are not ready. Next: correct this; {enter}tandem doctor")
+        return
+    click.echo(f"The inventory is valid. Next: {enter}tandem deploy --check")
 
 
 @click.command()
@@ -289,27 +308,20 @@ def new(
         compare_operators(folder / PLATFORM, operators)
     source = click.get_current_context().get_parameter_source("user")
     chosen = user if source is not click.core.ParameterSource.DEFAULT else None
+    servers: dict[str, Server | None] = {}
     try:
         if name and hosts:
-            if observability is None:
-                observability = with_observability(folder / PLATFORM, hosts, chosen)
             datacenters = count_datacenters(hosts, datacenters)
-            answers = Answers(name, hosts.split(), datacenters, operators or "", chosen, observability)
+            login = ssh_user(hosts.split(), chosen)
+            servers = servers_of(hosts.split(), login)
+            if observability is None:
+                observability = with_observability(folder / PLATFORM, servers)
+            places = address_variables(servers, private_network(servers, login))
+            answers = Answers(name, hosts.split(), datacenters, operators or "", chosen, observability, places)
             write_files(folder, answers)
         else:
             write_files(folder)
         add_to_catalog(folder, applications, hostname or "")
     except OSError as error:
         raise click.ClickException(f"{error.filename}: {error.strerror}") from None
-    options = {
-        "inventory": [str(folder / "inventory")],
-        "check": False,
-        "diff": False,
-        "verbose": 0,
-        "extra_vars": [],
-    }
-    if code := execute("validate", options, plays=False):
-        click.echo("Next: correct this, then run the same command again", err=True)
-        sys.exit(code)
-    enter = "" if folder.resolve() == Path.cwd() else f"cd {folder}, and "
-    click.echo(f"The inventory is valid. Next: {enter}tandem deploy --check")
+    check(folder, servers)

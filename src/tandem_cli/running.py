@@ -16,6 +16,7 @@ from typing import Any, NoReturn
 
 import click
 
+from tandem_cli import sudo
 from tandem_cli.locales import utf8
 from tandem_cli.syntax import PARSER_ERROR, errors, sources
 from tandem_cli.versions import COLLECTION, missing_collection
@@ -32,7 +33,11 @@ OPTIONS = (
     click.option("-e", "--extra-vars", multiple=True, metavar="VARS", help="Further variables."),
     click.option("-C", "--check", is_flag=True, help="Predict the changes, and make none."),
     click.option("-D", "--diff", is_flag=True, help="Show the differences in files."),
+    click.option("-K", "--ask-become-pass", is_flag=True, help="Ask for the password of sudo at once."),
     click.option("-v", "--verbose", count=True, help="Show the output of Ansible; -vvv for more."),
+)
+yes_option = click.option(
+    "-y", "--yes", "assume_yes", is_flag=True, help="Do not ask before something is removed or reverted."
 )
 
 
@@ -49,6 +54,7 @@ def arguments(options: dict[str, Any], variables: dict[str, Any]) -> list[str]:
     found += [f"--{name}={options[name]}" for name in ("limit", "tags") if options.get(name)]
     found += [f"--{flag}" for flag in ("check", "diff") if options[flag]]
     found += ["-" + "v" * options["verbose"]] if options["verbose"] else []
+    variables = {**variables, "assume_yes": options.get("assume_yes") or None}
     given = {name: value for name, value in variables.items() if value not in (None, "")}
     found += [f"--extra-vars={json.dumps(given)}"] if given else []
     return found + [f"--extra-vars={text}" for text in options["extra_vars"]]
@@ -97,9 +103,11 @@ def execute(playbook: str, options: dict[str, Any], plays: bool = True, **variab
         "PYTHONUNBUFFERED": "1",  # pipes get each line at once
         "PYDANTIC_DISABLE_PLUGINS": "1",  # the search for them takes a tenth of a second
     }
-    code = read(playbook, options, variables, environment)
-    if code is None:
-        code = start(playbook, arguments(options, variables), environment)
+    logged = Path(log).stat().st_size if Path(log).is_file() else 0
+    code = attempt(playbook, options, variables, environment)
+    # The first task on a host needs sudo, so nothing was changed.
+    if code and sudo.should_ask(Path(log), logged):
+        code = attempt(playbook, {**options, "ask_become_pass": True}, variables, environment)
     if code and (missing := missing_collection()):
         click.echo(missing, err=True)
     if code == PARSER_ERROR:
@@ -107,6 +115,15 @@ def execute(playbook: str, options: dict[str, Any], plays: bool = True, **variab
             click.echo(error, err=True)
     if code or plays:
         click.echo(f"Log: {log}", err=True)
+    return code
+
+
+def attempt(playbook: str, options: dict[str, Any], variables: dict[str, Any], environment: dict[str, str]) -> int:
+    """Run a playbook once, and return its exit code."""
+    with sudo.arguments(bool(options.get("ask_become_pass"))) as password:
+        code = None if password else read(playbook, options, variables, environment)
+        if code is None:
+            code = start(playbook, [*arguments(options, variables), *password], environment)
     return code
 
 

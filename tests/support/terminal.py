@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import pty
 import subprocess
+import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
@@ -27,6 +28,7 @@ def converse(
             while questions and (found := shown.find(questions[0][0].encode(), seen)) >= 0:
                 question, answer = questions.pop(0)
                 seen = found + len(question)
+                time.sleep(0.2)  # a program may discard what was typed before it reads
                 os.write(own, f"{answer}\n".encode())
     os.close(own)
     return process.returncode, shown.decode().replace("\r\n", "\n")

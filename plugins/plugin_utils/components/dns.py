@@ -47,6 +47,7 @@ def dns_view(host: Host, model: Model) -> dict[str, Any] | None:
     return {
         "address": host.address,
         "address6": host.address6,
+        "public_address": host.public_interface_address,
         "control_port": CHALLENGES.port if _accepts_challenges(model) else None,
         "ttl": dns.ttl,
         # Users outside the listed networks get the site of the name server that their resolver has asked.
@@ -71,7 +72,7 @@ def dns_view(host: Host, model: Model) -> dict[str, Any] | None:
             {
                 "name": zone,
                 "servers": [
-                    {"name": f"ns-{server.name}", "address": server.address, "address6": server.address6}
+                    {"name": f"ns-{server.name}", "address": server.public_address, "address6": server.address6}
                     for server in name_servers(model)
                 ],
                 "names": [name for name in names if zone_of(name, dns.zones) == zone],
@@ -110,7 +111,7 @@ def _addresses(sites: list[str], check: Check, model: Model) -> dict[str, list[s
             found["ipv4"] += [edge.ingress_address for edge in edges]
             found["ipv6"] += [None]
             continue
-        found["ipv4"] += [virtual.address] if virtual else [edge.address for edge in edges]
+        found["ipv4"] += [virtual.address] if virtual else [edge.public_address for edge in edges]
         found["ipv6"] += [virtual.address6] if virtual else [edge.address6 for edge in edges]
     return {
         version: [address for address in addresses if address] if all(addresses) else []
@@ -127,7 +128,7 @@ def delegation_view(model: Model) -> list[str]:
         for server in name_servers(model)
         for record in (
             f"{zone}. NS ns-{server.name}.{zone}.",
-            f"ns-{server.name}.{zone}. A {server.address}",
+            f"ns-{server.name}.{zone}. A {server.public_address}",
             *([f"ns-{server.name}.{zone}. AAAA {server.address6}"] if server.address6 else []),
         )
     ]

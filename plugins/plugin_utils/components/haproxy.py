@@ -293,9 +293,10 @@ COMPONENT = Component(
         Listener("services", BALANCER_PORT, {"haproxy": ("edge", "app")}, on=on("app")),
         METRICS,
         Listener("router", ROUTER_PORT, local=True),
-        Listener("statistics", 8404, local=True),  # reserved
+        Listener("statistics", 8404, local=True, reserved=True),
         Listener("databases", LOCAL_PORT, local=True, last_port=LOCAL_READ_PORT, on=on("app")),
     ),
+    takes_over=("/etc/haproxy/haproxy.cfg",),
     certificates=(Certificate("haproxy", reload=("haproxy.service",)),),
     host_views={"haproxy": haproxy_view},
     check=_check,

@@ -48,6 +48,7 @@ def nginx_view(host: Host, model: Model) -> dict[str, Any] | None:
     return {
         "address": host.address,
         "address6": host.address6,
+        "public_address": host.public_interface_address,
         "virtual_addresses": virtual_addresses(host, model),
         "site_checks": checks_edges(model),
         "certificate_delay_s": FIRST_REQUEST_S + NEXT_REQUEST_S * model.inventory.of("edge").index(host),
@@ -121,7 +122,7 @@ def _cdn(model: Model) -> dict[str, Any] | None:
     hosts = [
         address
         for host in model.inventory.hosts.values()
-        for address in (host.address, host.address6)
+        for address in (host.address, host.address6, host.public)
         if address is not None
     ]
     return {**cdn.model_dump(include={"networks", "client_header"}), "allow": [*cdn.allow, *hosts]}
@@ -203,6 +204,7 @@ COMPONENT = Component(
     title="NGINX",
     runs_on=on("edge"),
     listeners=(Listener("http", HTTP_PORT, "anyone"), Listener("https", HTTPS_PORT, "anyone")),
+    takes_over=("/etc/nginx/nginx.conf", "/etc/nginx/conf.d/*.conf", "/etc/nginx/sites-enabled/*"),
     certificates=(
         Certificate("edge", user="root", reload=("nginx.service", "haproxy.service"), public=True),
     ),

@@ -288,8 +288,9 @@ COMPONENT = Component(
         Listener("commands", 35672, NODES, last_port=35682),
         METRICS,
         Listener("management", 15671, local=True, last_port=15672),
-        Listener("clients without TLS", 5672, local=True),  # reserved
+        Listener("clients without TLS", 5672, local=True, reserved=True),
     ),
+    takes_over=("/etc/rabbitmq/rabbitmq.conf", "/var/lib/rabbitmq/mnesia/*"),
     certificates=(Certificate("rabbitmq", reload=("tandem-rabbitmq.service",)),),
     reserved_names=("epmd", "rabbitmq-server"),
     used=is_used,

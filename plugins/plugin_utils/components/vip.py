@@ -37,7 +37,7 @@ def _check(model: Model, report: Report) -> None:
     addresses = {
         address: f"an address of host {host.name}"
         for host in model.inventory.hosts.values()
-        for address in (host.address, host.address6, host.ingress_address)
+        for address in (host.address, host.address6, host.public, host.ingress_address)
         if address
     }
     router_ids: dict[int, str] = {}

@@ -149,3 +149,8 @@ def _names(entry: Any) -> set[str]:
         if isinstance(networks, list | Mapping)
         else set()
     )
+
+
+def is_private(address: str) -> bool:
+    """Return whether users on the internet can't connect to this address."""
+    return any(ipaddress.ip_address(address) in network for network in parsed(PRIVATE))

@@ -23,6 +23,7 @@ class LiveLine:
 
     def __init__(self, descriptor: int, text: Callable[[], str]) -> None:
         self._descriptor, self._text = descriptor, text
+        self._drawn = ""
         self._lock = threading.RLock()
         self._process = os.getpid()
         atexit.register(self.end)
@@ -42,10 +43,12 @@ class LiveLine:
             yield
             return
         with self._lock:
-            self._write(CLEAR)
+            # Without a line, this may be where somebody types an answer.
+            self._write(CLEAR if self._drawn else "")
             yield
             # The last column stays free: some terminals wrap there.
-            self._write(self._text()[: self._columns() - 1])
+            self._drawn = self._text()[: self._columns() - 1]
+            self._write(self._drawn)
 
     def end(self) -> None:
         """Remove the line for good."""

@@ -14,6 +14,10 @@ import yaml
 
 HOSTS_SHOWN = 3
 OUTPUTS = ("stderr", "stdout", "module_stderr", "module_stdout")
+SUDO_ERRORS = ("Missing sudo password", "Incorrect sudo password")
+SUDO_FIX = "Next: enter the password on a terminal (--ask-become-pass), or allow sudo with NOPASSWD (docs/servers.md)"
+# They may ask a question, which the line of the running play would overwrite.
+ASKING_ACTIONS = ("tandem.platform.review",)
 
 
 def duration(seconds: float) -> str:
@@ -29,6 +33,7 @@ class Stage:
     name: str
     clock: Callable[[], float] = time.monotonic
     task: str = ""
+    may_ask: bool = False
     state: str = "skipped"
     waiting: dict[str, None] = field(default_factory=dict)
     started: float = field(init=False)
@@ -47,6 +52,8 @@ class Stage:
 
     def live(self) -> str:
         """Return the line of a play that runs."""
+        if self.may_ask:
+            return ""
         hosts = list(self.waiting)
         more = f" and {len(hosts) - HOSTS_SHOWN} more" if len(hosts) > HOSTS_SHOWN else ""
         where = f" on {', '.join(hosts[:HOSTS_SHOWN])}{more}" if hosts else ""
@@ -87,6 +94,8 @@ def failure_text(result: Mapping[str, Any]) -> str:
         output = str(result.get(key) or "").strip()
         if output and output not in parts[0]:
             parts.append(f"{key}:\n{output}")
+    if any(text in parts[0] for text in SUDO_ERRORS):
+        parts.append(SUDO_FIX)
     return "\n".join(parts)
 
 

@@ -24,12 +24,13 @@ def deployer() -> str:
 
 def commits(folders: Mapping[str, Path]) -> dict[str, str]:
     """Return by name the commit of each folder, with `-dirty` if tracked files are changed; empty without git."""
-    repositories = {name: _repository(folder) for name, folder in folders.items()}
+    repositories = {name: repository_of(folder) for name, folder in folders.items()}
     known = {path: _commit(path) for path in set(repositories.values()) if path}
     return {name: known[path] if path else "" for name, path in repositories.items()}
 
 
-def _repository(folder: Path) -> Path | None:
+def repository_of(folder: Path) -> Path | None:
+    """Return the Git repository that contains a folder."""
     places: Iterable[Path] = [folder.resolve(), *folder.resolve().parents]
     return next((place for place in places if (place / ".git").exists()), None)
 

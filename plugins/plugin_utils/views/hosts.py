@@ -22,6 +22,7 @@ def host_view(host: Host) -> dict[str, Any]:
         "site": host.site,
         "address": host.address,
         "address6": host.address6,
+        "public_address": host.public_address,
         "fqdn": host.fqdn,
         "classes": list(host.classes),
     }

@@ -122,7 +122,7 @@ def _by_user(host: Host, targets: dict[str, Target], model: Model) -> dict[str, 
 
 def _addresses(host: Host, model: Model) -> list[str]:
     """Return all addresses of a host, also those that it has only sometimes."""
-    known = (host.address, host.address6, host.ingress_address)
+    known = (host.address, host.address6, host.public, host.ingress_address)
     virtual = virtual_addresses(host, model) if host.has("edge") else []
     return [*(address for address in known if address), *virtual]
 

@@ -37,7 +37,7 @@ def smoke_requests(model: Model) -> list[dict[str, str | None]]:
     return [
         {
             "host": edge.name,
-            "address": edge.address if service.ingress == "nginx" else edge.ingress_address,
+            "address": edge.public_address if service.ingress == "nginx" else edge.ingress_address,
             "name": example(hostname),
             "path": route,
         }

@@ -22,6 +22,7 @@
 - name: Refresh the package lists
   ansible.builtin.apt:
     update_cache: true
+    lock_timeout: 900
   when: not ansible_check_mode
 
 - name: Count the security updates

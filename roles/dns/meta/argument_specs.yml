@@ -18,6 +18,9 @@ argument_specs:
           address6:
             description: IPv6 address of the host, or null.
             type: str
+          public_address:
+            description: A second IPv4 address of the host, at which resolvers reach it, or null.
+            type: str
           control_port:
             description: TCP port for ACME challenges, without authentication. A firewall must protect it. Null opens none.
             type: int

@@ -32,6 +32,9 @@ argument_specs:
           address6:
             description: The host's IPv6 address, or null.
             type: str
+          public_address:
+            description: A second IPv4 address of the host, at which users reach it, or null.
+            type: str
           virtual_addresses:
             description: Further addresses, which the host has only sometimes. The host must allow to listen on them.
             type: list

@@ -19,7 +19,7 @@ THREE = (
 def shop(run, tmp_path, monkeypatch):
     """The inventory of one host, with the platform's settings as their first value."""
     monkeypatch.setattr(new, "own_addresses", lambda hosts: [])
-    monkeypatch.setattr(hosts, "memory_of", lambda host, user: 4000)
+    monkeypatch.setattr(hosts, "server_of", lambda host, user: None)
     assert run("new", ".", *ONE).exit_code == 0
     return tmp_path / "inventory"
 

@@ -11,7 +11,7 @@ def test_the_memory_of_a_host_comes_by_ssh(tmp_path, monkeypatch):
     program.chmod(0o755)
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
     total = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES") // 1024**2
-    assert hosts.memory_of("web1", "deploy") == total
+    assert hosts.server_of("web1", "deploy").memory_mib == total
     assert "BatchMode=yes" in (tmp_path / "ssh.log").read_text()
     program.write_text("#!/bin/sh\nexit 255\n")
-    assert hosts.memory_of("web1", None) is None
+    assert hosts.server_of("web1", None) is None

@@ -23,7 +23,7 @@ PLATFORM = "inventory/group_vars/all/platform.yml"
 @pytest.fixture(autouse=True)
 def _network(monkeypatch):
     monkeypatch.setattr(new, "own_addresses", lambda hosts: ["192.0.2.77"])
-    monkeypatch.setattr(hosts, "memory_of", lambda host, user: 4000)
+    monkeypatch.setattr(hosts, "server_of", lambda host, user: None)
 
 
 @pytest.fixture
@@ -111,15 +111,16 @@ def test_memory_decides_about_metrics_and_logs(
     shop, tmp_path, monkeypatch, memory, options, said, observability
 ):
     asked = []
-    monkeypatch.setattr(hosts, "memory_of", lambda host, user: asked.append((host, user)) or memory.get(host))
+    servers = {host: hosts.Server(mib, [host], host) for host, mib in memory.items()}
+    monkeypatch.setattr(hosts, "server_of", lambda host, user: asked.append((host, user)) or servers.get(host))
     words = [ANSWERS[0], f"--hosts={' '.join(memory) or '192.0.2.1'}", "--app=", *options]
     first = shop(*words)
     assert first.exit_code == 0 and said in first.output
-    assert asked == ([] if options else [(host, "root") for host in memory or ["192.0.2.1"]])
+    assert sorted(asked) == [(host, "root") for host in memory or ["192.0.2.1"]]
+    assert Playbook.command[4] == f"tandem.platform.{'doctor' if memory else 'validate'}"
     written = yaml.safe_load((tmp_path / "shop" / PLATFORM).read_text())
     assert written.get("platform_observability", True) == observability
-    asked.clear()
-    assert "Kept" not in shop(*words).output and not asked
+    assert "Kept" not in shop(*words).output
 
 
 @pytest.fixture

@@ -44,6 +44,7 @@ def test_check_mode_predicts_without_apt(player, program):
         (3600, [{"failed": True}, {"changed": True}], [3600, 0]),
         (3600, [{"failed": True}, {"failed": True, "msg": "again"}], [3600, 0]),
         (0, [{"failed": True}], [0]),
+        (3600, [{"failed": True, "stderr": "E: Could not get lock /var/lib/dpkg/lock-frontend"}], [3600]),
     ],
 )
 def test_a_package_that_is_not_found_may_be_in_newer_lists(valid_for, answers, asked):

@@ -1,0 +1,12 @@
+---
+# Saves what plays/review.yml has accepted. So a run that was interrupted continues without a second question.
+- name: Record the deployment
+  hosts: platform:!unreachable
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  tasks:
+    - name: Record the deployment
+      tandem.platform.deployment_record:
+        record: "{{ reviewed.record }}"
+      when: reviewed.record.number > 0 and reviewed.record != secret_copy.deployed

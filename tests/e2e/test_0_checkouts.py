@@ -1,0 +1,138 @@
+"""An outdated or wrong inventory changes nothing without a confirmation, and the data from before can be restored."""
+
+import shutil
+
+import pytest
+import yaml
+
+from tests.support import notes_platform
+from tests.support.branches import commit, git
+from tests.support.cluster import psql
+from tests.support.hosts import EDGES, WITNESS
+from tests.support.notes_platform import CATALOG, change
+
+pytestmark = pytest.mark.full
+
+HOST, SECOND = EDGES[:2]
+SETTINGS = "inventory/group_vars/all/platform.yml"
+STATE = "find /etc /var/lib/tandem-secrets/secrets.vault -type f | sort | xargs md5sum"
+HOSTS = "inventory/hosts.yml"
+
+
+@pytest.fixture(scope="module")
+def user(lab, tmp_path_factory):
+    """A user who has deployed two commits. The second one adds a host and settings."""
+    with notes_platform.created(lab, tmp_path_factory.mktemp("o"), [HOST, SECOND, WITNESS]) as user:
+        user.first = commit(user.folder, {})
+        keys = {"secrets": [{"name": "payment_key", "kind": "provided"}], "volumes": ["/srv/notes:/data"]}
+        change(user, lambda services: services["notes"].update(keys))
+        edit(user, HOSTS, lambda found: platform(found)["hosts"].update(node2=second_host(user)))
+        edit(user, HOSTS, lambda found: platform(found)["children"].update(app={"hosts": {"node1": {}, "node2": {}}}))
+        edit(user, SETTINGS, lambda found: found["platform_sites"]["dc1"]["networks"].append(f"{user.hosts[1]}/32"))
+        edit(user, SETTINGS, lambda found: found.update(platform_previews={"wildcard": "*.pr.example.org"}))
+        commit(user.folder, {})
+        run = user.tandem("deploy", check=False)
+        assert run.rc and "tandem secrets set notes payment_key" in run.shown, run.shown
+        user.tandem("secrets", "set", "notes", "payment_key", input="dummy payment key\n")
+        user.tandem("deploy")
+        notes_platform.request(lab, user.hosts[0], "--json", '{"text": "precious"}')
+        user.moment = notes_platform.moment(lab, HOST)
+        yield user
+
+
+@pytest.fixture(autouse=True)
+def _deployed_checkout(user):
+    yield
+    user.folder = user.home / "shop"
+    git(user.folder, "checkout", "-qf", "main")
+
+
+def platform(hosts):
+    return hosts["all"]["children"]["platform"]
+
+
+def second_host(user):
+    return {"ansible_host": user.hosts[1], "platform_site": "dc1"}
+
+
+def edit(user, path, how):
+    found = yaml.safe_load((user.folder / path).read_text())
+    how(found)
+    (user.folder / path).write_text(yaml.safe_dump(found, sort_keys=False))
+
+
+def refused(lab, user, *words, host=HOST):
+    """Run a command that must fail without a change, and return what it has shown."""
+    before = lab.run(host, STATE).stdout
+    run = user.tandem(*words, check=False)
+    print(run.shown)
+    assert run.rc and lab.run(host, STATE).stdout == before
+    return " ".join(run.shown.split())
+
+
+def restorable(lab, user):
+    """Return the notes of the moment before the mistakes, from the backups."""
+    user.tandem("restore", "--database=notes", f"--to={user.moment}", "--yes")
+    schema = psql(lab, HOST, "select max(nspname) from pg_namespace where nspname like 'restore%'", "notes")
+    found = psql(lab, HOST, f'select text from "{schema}".note', "notes")
+    psql(lab, HOST, f'drop schema "{schema}" cascade', "notes")
+    return found
+
+
+def test_an_older_checkout(lab, user):
+    git(user.folder, "checkout", "-q", user.first)
+    shown = refused(lab, user, "deploy")
+    assert "lacks the deployed commit" in shown and "The inventory lacks node2" in shown
+    assert "lacks the deployed commit" in refused(lab, user, "deploy", "notes")
+    assert "lacks the deployed commit" in refused(lab, user, "secrets", "rotate", "databases")
+    assert restorable(lab, user) == "precious"
+
+
+def test_a_preview_does_not_apply_the_inventory_of_its_branch(lab, user):
+    git(user.folder, "checkout", "-qb", "cart")
+    edit(user, SETTINGS, lambda found: found["platform_firewall"].update(isolation=False))
+    commit(user.folder, {})
+    assert "would apply it: platform_firewall" in refused(lab, user, "preview", "cart")
+    git(user.folder, "checkout", "-q", "main")
+    assert "https://cart.pr.example.org" in user.tandem("preview", "cart").shown
+    assert "reject" in lab.run(HOST, "nft list ruleset").stdout
+    user.tandem("preview", "cart", "--remove")
+
+
+def test_a_folder_that_was_copied_for_another_platform(lab, user):
+    user.folder = shutil.copytree(user.folder, user.home / "shop-test", symlinks=True)
+    git(user.folder, "checkout", "-q", user.first)
+    for path in (user.folder / HOSTS, user.folder / SETTINGS):
+        path.write_text(path.read_text().replace(user.hosts[0], user.hosts[2]))
+    assert "none of these hosts knows it" in refused(lab, user, "deploy", host=WITNESS)
+
+
+def test_a_limit_does_not_get_past_the_lock(lab, user):
+    owner = '{"run": "other", "by": "bob@desktop", "what": "deploying the platform", "since": 0}'
+    lab.run(HOST, f"echo '{owner}' >/run/tandem-deployment", check=True)
+    try:
+        assert "bob@desktop has been deploying" in refused(lab, user, "deploy", "--limit=node2", host=SECOND)
+    finally:
+        lab.run(HOST, "rm /run/tandem-deployment", check=True)
+
+
+def test_an_empty_catalog(lab, user):
+    (user.folder / CATALOG).write_text("services: {}\n")
+    assert "The catalog lacks notes" in refused(lab, user, "deploy")
+    user.tandem("deploy", "--yes")
+    git(user.folder, "checkout", "-qf", "main")
+    user.tandem("deploy")
+    assert notes_platform.notes(lab, user.hosts[0]) == [restorable(lab, user)] == ["precious"]
+
+
+def test_a_renamed_service_keeps_its_data(lab, user):
+    user.tandem("run", "notes", "sh", "-c", "echo upload >/data/file")
+    change(user, lambda services: services.update(store=services.pop("notes")))
+    assert "renamed_from: notes" in refused(lab, user, "deploy")
+    change(user, lambda services: services["store"].update(renamed_from="notes"))
+    shown = user.tandem("deploy").shown
+    assert "drop database" not in shown and "userdel" not in shown, shown
+    assert notes_platform.notes(lab, user.hosts[0]) == [restorable(lab, user)] == ["precious"]
+    read = 'echo more >>/data/file; cat /data/file "$CREDENTIALS_DIRECTORY/payment_key"'
+    assert "upload more dummy payment key" in " ".join(user.tandem("run", "store", "sh", "-c", read).shown.split())
+    assert not user.tandem("deploy").hosts_changed

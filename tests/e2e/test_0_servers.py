@@ -1,0 +1,122 @@
+"""Servers as users have them: with other software, a password for sudo, and public and private addresses."""
+
+import subprocess
+
+import pytest
+import yaml
+
+from lab import network
+from lab.paths import ROUTER
+from tests.support import dns, notes_platform
+from tests.support.hosts import EDGES
+from tests.support.notes_platform import NAME
+
+pytestmark = pytest.mark.full
+
+# The first host has its public address on an interface; the lab's router forwards that of the second one.
+RENTED, BEHIND_NAT = EDGES[:2]
+PUBLIC_NETWORK, PUBLIC = "203.0.113.0/24", ["203.0.113.10", "203.0.113.20"]
+NAT = """table ip public {{
+  chain incoming {{ type nat hook prerouting priority dstnat; ip daddr {public} dnat to {private}; }}
+  chain from_inside {{ type nat hook postrouting priority srcnat; ip saddr {private} ip daddr {private} masquerade; }}
+}}"""
+OCCUPY = """
+echo 'server { listen 8088; return 200 "own site"; }' >/etc/nginx/sites-enabled/blog
+echo '# own line' >>/etc/nginx/nginx.conf
+systemctl start nginx
+pg_createcluster 17 main --start
+"""
+PASSWORD = "dummy password"
+STATE = "find /etc /var/lib/tandem* /var/backups -type f | sort | xargs md5sum"
+
+
+@pytest.fixture(scope="module")
+def user(lab, tmp_path_factory):
+    with notes_platform.installed(lab, tmp_path_factory.mktemp("r"), [RENTED, BEHIND_NAT]) as user:
+        lab.run(RENTED, f"ip address add {PUBLIC[0]}/32 dev host0", check=True)
+        network.inside("ip", "route", "add", PUBLIC[0], "via", user.hosts[0])
+        network.inside("nft", "-f", "-", stdin=NAT.format(public=PUBLIC[1], private=user.hosts[1]))
+        subprocess.run(["ip", "route", "add", PUBLIC_NETWORK, "via", str(ROUTER)], check=True)
+        try:
+            user.add_key(lab.env()["ssh"]["key"], lab.env()["ssh"]["user"], PUBLIC)
+            yield user
+        finally:
+            subprocess.run(["ip", "route", "delete", PUBLIC_NETWORK, "via", str(ROUTER)], check=True)
+            network.inside("nft", "delete", "table", "ip", "public")
+            network.inside("ip", "route", "delete", PUBLIC[0])
+
+
+def test_new_names_all_problems_and_finds_the_addresses(lab, user):
+    lab.run(RENTED, ["sh", "-ec", OCCUPY], check=True, timeout=120)
+    shown = user.new(lab, *PUBLIC)
+    print(shown)
+    for problem in ("nginx listens on port 80", "its own Postgres", "sites-enabled/blog", "close port 8088", NAME):
+        assert problem in shown
+    assert "node2:" not in shown.partition("Failed")[2]
+    hosts = yaml.safe_load((user.folder / "inventory/hosts.yml").read_text())["all"]["children"]["platform"]["hosts"]
+    keys = ("platform_address", "platform_public_address", "platform_nat")
+    assert [[host.get(key) for key in keys] for host in hosts.values()] == [
+        [user.hosts[0], PUBLIC[0], None],
+        [user.hosts[1], PUBLIC[1], True],
+    ]
+
+
+def test_an_occupied_server_is_not_changed(lab, user):
+    before = [lab.run(host, STATE).stdout for host in (RENTED, BEHIND_NAT)]
+    run = user.tandem("deploy", "--yes", check=False)
+    assert run.rc and "its own Postgres" in run.shown and "nginx listens" in run.shown, run.shown
+    lab.run(RENTED, "systemctl stop nginx; pg_ctlcluster 17 main stop", check=True)
+    assert [lab.run(host, STATE).stdout for host in (RENTED, BEHIND_NAT)] == before
+    lab.run(RENTED, "pg_dropcluster 17 main", check=True)
+    run = user.tandem("deploy", check=False)
+    assert run.rc and "has its own NGINX" in run.shown and "--yes" in run.shown, run.shown
+
+
+def test_another_firewall_is_found(lab, user):
+    rules = "table inet other { chain input { type filter hook input priority 0; tcp dport != 22 ct state new drop; }; }"
+    lab.run(BEHIND_NAT, ["nft", rules], check=True)
+    run = user.tandem("doctor", check=False)
+    lab.run(BEHIND_NAT, "nft delete table inet other", check=True)
+    print(run.shown)
+    assert run.rc and "node1 can't reach node2" in run.shown
+    assert f"{PUBLIC[1]} does not answer this machine on port 80, 443" in run.shown
+
+
+def test_a_deployment_asks_for_the_password_and_waits_for_apt(lab, user):
+    login = lab.env()["ssh"]["user"]
+    for host in (RENTED, BEHIND_NAT):
+        lab.run(host, f"echo '{login}:{PASSWORD}' | chpasswd; sed -i 's/NOPASSWD: *//' /etc/sudoers.d/*", check=True)
+    assert "NOPASSWD" in user.tandem("doctor", check=False).shown
+    settings = {"platform_dns": {"zones": [NAME]}}
+    (user.folder / "inventory/group_vars/all/dns.yml").write_text(yaml.safe_dump(settings))
+    notes_platform.change(user, lambda services: services["notes"].update(packages=["hello"]))
+    # From the start of the first apt-get on, for longer than Ansible waits by default.
+    hold = (
+        "import fcntl, os, time; file = open('/var/lib/dpkg/lock-frontend', 'w'); fcntl.lockf(file, fcntl.LOCK_EX)\n"
+        "while os.system('pgrep -x apt-get >/dev/null'): time.sleep(0.2)\n"
+        "time.sleep(130)"
+    )
+    lab.run(RENTED, ["systemd-run", "--unit=holder", "python3", "-c", hold], check=True)
+    answers = {"Password for sudo": PASSWORD, "Continue? [y/N]": "y"}
+    shown = user.converse("setsid --ctty --wait tandem deploy", answers)
+    print(shown)
+    assert PASSWORD not in shown and "Continue? [y/N]" in shown
+    assert lab.run(RENTED, "systemctl is-active holder").returncode
+
+
+def test_the_replaced_configuration_has_a_copy(lab, user):
+    assert "# own line" not in lab.run(RENTED, "cat /etc/nginx/nginx.conf", check=True).stdout
+    assert "# own line" in lab.run(RENTED, "cat /var/backups/tandem/etc/nginx/nginx.conf", check=True).stdout
+
+
+@pytest.mark.parametrize("address", PUBLIC)
+def test_users_and_resolvers_use_the_public_addresses(lab, user, address):
+    notes_platform.request(lab, address, "--json", f'{{"text": "{address}"}}')
+    assert address in notes_platform.notes(lab, address)
+    assert sorted(dns.ask(address, NAME)) == PUBLIC
+
+
+def test_hosts_use_the_private_addresses(lab, user):
+    connections = lab.run(RENTED, "ss -Htn state established '( sport = :5432 or dport = :5432 )'").stdout
+    assert user.hosts[1] in connections and "203.0.113." not in connections
+    assert "can't reach" not in user.converse("tandem doctor -K", {"Password for sudo": PASSWORD})
