@@ -9,6 +9,7 @@ import argparse
 import contextlib
 import json
 import os
+import re
 import subprocess
 import sys
 import time
@@ -28,6 +29,11 @@ ANSWER_SECONDS = 60
 # Clocks may differ by this. Backups from a later time have a wrong one.
 TOLERANCE = 300
 RESTIC = ("restic", "--no-cache", "--no-lock")  # a lock needs space in the store, which may be full
+# ISO 8601, or as Tandem prints times. `fromisoformat` alone takes 04.05 for 04:00:00.05, and 04-05 for an offset.
+TIME = re.compile(
+    r"(?:(?:MON|TUE|WED|THU|FRI|SAT|SUN) )?(?P<time>\d{4}-?\d\d-?\d\d(?:[ T_-]\d\d(?P<minutes>:?\d\d"
+    r"(?::?\d\d(?:[.,]\d+)?)?)?)?) ?(?:UTC|Z|(?(minutes)(?P<offset>[+-]\d\d(?::?\d\d)?)))?"
+)
 
 Snapshot = Mapping[str, Any]  # as restic lists it
 Environment = Mapping[str, str]
@@ -73,8 +79,9 @@ def snapshots(environment: Environment, folder: str) -> list[Snapshot]:
 
 def moment(text: str) -> float:
     """Return a time in seconds since 1970; without an offset it is UTC. Raises `Refused`."""
+    found = TIME.fullmatch(" ".join(text.upper().split()))
     try:
-        parsed = datetime.fromisoformat(text)
+        parsed = datetime.fromisoformat(found["time"] + (found["offset"] or "") if found else "")
     except ValueError:
         raise Refused(f'{text!r} is not a time. Write it as "2026-12-31 23:59:59", in UTC') from None
     return parsed.replace(tzinfo=parsed.tzinfo or UTC).timestamp()
@@ -192,7 +199,7 @@ def plan(folder: str, to: str) -> str:
     else:
         without = f" These hosts did not respond: {', '.join(silent)}." if silent else ""
         raise Refused(
-            f"There is no backup with files of {folder}{f' before {to} UTC' if to else ''}.{without}"
+            f"There is no backup with files of {folder}{f' before {text(until)} UTC' if to else ''}.{without}"
         )
     write(STATE / PLAN, {"folder": folder, "to": to, "repository": backup.repository, "id": backup.id})
     present = list(files(Path(folder)))

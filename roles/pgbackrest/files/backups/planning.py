@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import time
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime
@@ -14,6 +15,11 @@ from .records import Timeline, follows, intact, missing, timeline_at
 
 # The plan, and later what is done.
 STATE_FILE = "restore.json"
+# ISO 8601, or as Tandem prints times. `fromisoformat` alone takes 04.05 for 04:00:00.05, and 04-05 for an offset.
+TIME = re.compile(
+    r"(?:(?:MON|TUE|WED|THU|FRI|SAT|SUN) )?(?P<time>\d{4}-?\d\d-?\d\d(?:[ T_-]\d\d(?P<minutes>:?\d\d"
+    r"(?::?\d\d(?:[.,]\d+)?)?)?)?) ?(?:UTC|Z|(?(minutes)(?P<offset>[+-]\d\d(?::?\d\d)?)))?"
+)
 
 
 class Refused(Exception):
@@ -22,8 +28,9 @@ class Refused(Exception):
 
 def moment(text: str) -> datetime:
     """Return a moment; without an offset it is UTC. Raises `Refused`."""
+    found = TIME.fullmatch(" ".join(text.upper().split()))
     try:
-        parsed = datetime.fromisoformat(text)
+        parsed = datetime.fromisoformat(found["time"] + (found["offset"] or "") if found else "")
     except ValueError:
         raise Refused(f'{text!r} is not a time. Write it as "2026-12-31 23:59:59", in UTC') from None
     return parsed.replace(tzinfo=parsed.tzinfo or UTC).astimezone(UTC)
