@@ -2,6 +2,7 @@
 # Lists the secrets of services, or stores one that you provide, here and on the hosts. Prints no value.
 #   ansible-playbook tandem.platform.secrets
 #   ansible-playbook tandem.platform.secrets -e step=set -e service=weather -e secret=api_key -e file=PATH
+# The value is the file's content, byte for byte.
 # step=get writes the secret into the file, step=show any secret of the store (-e secret=NAME), and step=recovery_key the recovery key.
 # step=rotation lists what `rotate.yml` can change.
 # step=join reads the recovery key from the file and fetches the secrets of the platform. Only set and join connect to the hosts.
@@ -30,7 +31,7 @@
     - name: Lock the platform for other deployments
       tandem.platform.deploy_lock:
         what: storing a secret
-      delegate_to: "{{ ansible_play_hosts | difference(groups['unreachable'] | default([])) | first }}"
+      delegate_to: "{{ ansible_play_hosts | difference(groups['unreachable'] | default([])) | first | default(inventory_hostname) }}"
       become: true
       run_once: true
       when: step | default('list') == 'set' and deployed

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import codecs
 import os
 import sys
 import tempfile
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any, NoReturn
 
@@ -32,6 +33,20 @@ def private_file() -> Iterator[Path]:
         file = Path(folder, "value")
         file.touch(mode=0o600)
         yield file
+
+
+def value_of(content: bytes) -> bytes:
+    """Return the value in a file: without the end of its last line, and without what programs of Windows add.
+
+    These are a byte order mark, UTF-16, and CR LF as the end of all lines.
+    """
+    if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
+        with suppress(UnicodeDecodeError):  # the playbook refuses what is no text
+            content = content.decode("utf-16").encode()
+    content = content.removeprefix(codecs.BOM_UTF8)
+    if content.count(b"\r\n") == content.count(b"\n"):
+        content = content.replace(b"\r\n", b"\n")
+    return content.removesuffix(b"\r\n" if content.endswith(b"\r\n") else b"\n")
 
 
 def store_secret(options: dict[str, Any], service: str, name: str, file: Path) -> NoReturn:
@@ -62,7 +77,7 @@ def set_secret(service: str, name: str, **options: Any) -> None:
     if sys.stdin.isatty():
         value = click.prompt("Value", hide_input=True, confirmation_prompt=True).encode()
     else:
-        value = sys.stdin.buffer.read().removesuffix(b"\n")
+        value = value_of(sys.stdin.buffer.read())
     with private_file() as file:
         file.write_bytes(value)
         store_secret(options, service, name, file)
@@ -79,8 +94,10 @@ def edit_secret(service: str, name: str, **options: Any) -> None:
             "secrets", options, plays=False, step="get", service=service, secret=name, file=str(file)
         ):
             sys.exit(code)
+        before = file.read_bytes()
         click.edit(filename=str(file))
-        file.write_bytes(file.read_bytes().removesuffix(b"\n"))
+        if (edited := file.read_bytes()) != before:
+            file.write_bytes(value_of(edited))
         store_secret(options, service, name, file)
 
 
@@ -135,7 +152,7 @@ def recovery_key(**options: Any) -> None:
 def join(**options: Any) -> None:
     """Ask for the recovery key, or read it from the standard input, and fetch the platform's secrets from its hosts."""
     with private_file() as file:
-        file.write_text(ask("Recovery key"), encoding="utf-8")
+        file.write_text(ask("Recovery key", input_lines()), encoding="utf-8")
         code = execute("secrets", options, plays=False, step="join", file=str(file))
     if not code:
         click.echo("This computer has the secrets of the platform now. Next: tandem deploy --check")
@@ -158,18 +175,24 @@ def restore(path: str | None, s3: bool, at: str | None, **options: Any) -> None:
     if s3 == bool(path) or (at and not s3):
         raise click.UsageError("Write either PATH, or --s3 and optionally --at.")
     with private_file() as key, private_file() as s3_key:
-        key.write_text(os.environ.get("TANDEM_RECOVERY_KEY") or ask("Recovery key"), encoding="utf-8")
+        lines = input_lines()
+        key.write_text(os.environ.get("TANDEM_RECOVERY_KEY") or ask("Recovery key", lines), encoding="utf-8")
         if s3:
-            s3_key.write_text(ask("Secret key of the S3 store"), encoding="utf-8")
+            s3_key.write_text(ask("Secret key of the S3 store", lines), encoding="utf-8")
         source = {"s3_key_file": str(s3_key), "at": at} if s3 else {"path": path}
         # Ansible takes other text with braces for templates.
         texts = {name: {"__ansible_unsafe": text} for name, text in source.items() if text}
         sys.exit(execute("restore_secrets", options, plays=False, key_file=str(key), **texts))
 
 
-def ask(what: str) -> str:
-    """Return a key that the user enters, or the next line of the standard input."""
-    return str(click.prompt(what, hide_input=True) if sys.stdin.isatty() else sys.stdin.readline()).strip()
+def input_lines() -> Iterator[str]:
+    """Yield the lines of the standard input, which is read when the first one is needed."""
+    yield from value_of(sys.stdin.buffer.read()).decode(errors="replace").splitlines()
+
+
+def ask(what: str, lines: Iterator[str]) -> str:
+    """Return a key that the user enters, or without a terminal the next one of `lines`."""
+    return str(click.prompt(what, hide_input=True) if sys.stdin.isatty() else next(lines, "")).strip()
 
 
 def print_value(options: dict[str, Any], **variables: str) -> NoReturn:
@@ -177,5 +200,5 @@ def print_value(options: dict[str, Any], **variables: str) -> NoReturn:
     with private_file() as file:
         code = execute("secrets", options, plays=False, file=str(file), **variables)
         if not code:
-            click.echo(file.read_text(encoding="utf-8").removesuffix("\n"))
+            click.echo(file.read_bytes().removesuffix(b"\n"))
     sys.exit(code)

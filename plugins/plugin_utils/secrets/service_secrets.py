@@ -44,7 +44,9 @@ def save(store: Store, name: str, file: Path) -> bool:
         # Not read_text, which would change the ends of lines.
         value = file.read_bytes().decode()
     except UnicodeDecodeError:
-        raise SecretError("the value is not UTF-8 text. Next: encode it, for example with base64") from None
+        raise SecretError(
+            "the value is not UTF-8 text. Next: save a text as UTF-8; encode other data, for example with base64"
+        ) from None
     if not value.strip() or "\0" in value:
         raise SecretError("the value is empty or contains a NUL character")
     if store.find(name) == value:
@@ -97,4 +99,4 @@ def _state(store: Store, services: Services, service: str, secret: Mapping[str, 
         return f"missing. Next: tandem secrets set {service} {secret['name']}"
     if changed is None:
         return "the next deployment generates it, unless you set it before"
-    return f"changed {time.strftime('%Y-%m-%d %H:%M', time.localtime(changed))}"
+    return f"changed {time.strftime('%Y-%m-%d %H:%M UTC', time.gmtime(changed))}"
