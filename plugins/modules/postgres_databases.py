@@ -8,11 +8,7 @@
 
 from __future__ import annotations
 
-import shutil
-import subprocess
-import tempfile
 from collections.abc import Sequence
-from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -20,6 +16,7 @@ from ansible_collections.tandem.platform.plugins.module_utils.postgres import (
     databases,
     extensions,
     host,
+    init_scripts,
     metrics,
 )
 from ansible_collections.tandem.platform.plugins.module_utils.postgres.leases import (
@@ -63,7 +60,7 @@ options:
         with C(.next), acts as the first one. It is dropped when there is no password, or an empty one.
     type: dict
   scripts:
-    description: Content of each init script by path.
+    description: Content of each init script or dump by path, as the lookup C(tandem.platform.init_script) returns it.
     type: dict
     default: {}
   absent:
@@ -113,7 +110,7 @@ SPEC = {
     "databases": {"type": "list", "elements": "dict", "required": True},
     "passwords": {"type": "dict", "required": True, "no_log": True},
     "temporary_passwords": {"type": "dict", "no_log": True},
-    "scripts": {"type": "dict", "default": {}},
+    "scripts": {"type": "dict", "default": {}, "no_log": True},
     "absent": {"type": "list", "elements": "str", "default": []},
     "port": {"type": "int", "default": 5432},
 }
@@ -201,7 +198,7 @@ class Databases:
             if self.exists("select 1 from pg_roles where rolname = %s", databases.METRICS_ROLE):
                 self.apply(inside, metrics.inside_steps(ask, database, owner))
             self.have_extensions(ask, inside, database, owner, wanted.get("extensions") or [])
-            self.run_scripts(inside, database, owner, wanted.get("init") or [])
+            self.run_scripts(inside, database, owner, runtime, wanted.get("init") or [])
         finally:
             inside.close()
 
@@ -245,7 +242,7 @@ class Databases:
             for extension in extensions.left(ask, [item["name"] for item in wanted])
         ]
 
-    def run_scripts(self, inside: Any, database: str, owner: str, paths: list[str]) -> None:
+    def run_scripts(self, inside: Any, database: str, owner: str, runtime: str, paths: list[str]) -> None:
         """Run the scripts that never ran here."""
         scripts: dict[str, str] = self.module.params["scripts"]
         noted = host.query(inside, "select to_regclass('tandem.init_scripts') is not null")[0][0]
@@ -260,47 +257,8 @@ class Databases:
             if not self.module.check_mode:
                 for statement in databases.note_statements(owner):
                     host.query(inside, statement)
-                self.run_script(database, owner, databases.base(path), scripts[path])
-
-    def run_script(self, database: str, owner: str, script_name: str, script: str) -> None:
-        """Run one script and note it, in one transaction; psql, since scripts may use its commands.
-
-        The session is the owner's. With `set role` in a session of the superuser, whatever the script calls in the
-        database could go back to the superuser.
-        """
-        with tempfile.TemporaryDirectory() as directory:
-            shutil.chown(directory, host.USER)
-            (first := Path(directory, "script.sql")).write_text(script, encoding="utf-8")
-            (second := Path(directory, "note.sql")).write_text(databases.NOTE_SQL, encoding="utf-8")
-            command = ["psql", "--no-psqlrc", "--quiet", "--single-transaction", "--set", "ON_ERROR_STOP=1"]
-            command += ["--set", f"script={script_name}", "--set", f"digest={databases.digest(script)}"]
-            command += [
-                "--host",
-                host.SOCKETS,
-                "--port",
-                str(self.module.params["port"]),
-                "--dbname",
-                database,
-                "--username",
-                owner,
-            ]
-            command += ["--file", str(first), "--file", str(second)]
-            for path in (first, second):
-                shutil.chown(path, host.USER)
-            done = subprocess.run(
-                command,
-                stdin=subprocess.DEVNULL,
-                capture_output=True,
-                text=True,
-                user=host.USER,
-                group=host.USER,
-                cwd=host.HOME,
-                check=False,
-            )
-        if done.returncode != 0:
-            raise host.HostError(
-                f"init script {script_name} failed in {database}, nothing of it stays:\n{host.tail(done.stderr)}"
-            )
+                target = init_scripts.Target(database, owner, runtime, self.module.params["port"])
+                init_scripts.run(target, databases.base(path), scripts[path], self.module.warn)
 
 
 def takes_writes(module: AnsibleModule) -> bool | None:

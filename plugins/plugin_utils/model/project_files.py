@@ -33,6 +33,9 @@ class ProjectFiles(Protocol):
     def text(self, path: str) -> str | None:
         """Return a file's text, or None when it can't be read."""
 
+    def start(self, path: str, size: int) -> bytes:
+        """Return the first bytes of a file, not decrypted; none when it can't be read."""
+
     def names(self, folder: str) -> list[str]:
         """Return the names in a folder, an empty list when it can't be read."""
 
@@ -53,6 +56,14 @@ class ControllerFiles:
             return read_text(path, self._read)
         except (OSError, UnicodeDecodeError):
             return None
+
+    def start(self, path: str, size: int) -> bytes:
+        """Return the first bytes of a file, not decrypted; none when it can't be read."""
+        try:
+            with Path(path).open("rb") as file:
+                return file.read(size)
+        except OSError:
+            return b""
 
     def names(self, folder: str) -> list[str]:
         """Return the names in a folder, an empty list when it can't be read."""

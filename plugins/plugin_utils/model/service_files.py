@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import posixpath
 
+from ...module_utils.postgres import dumps
 from ..problems import Report, did_you_mean, shown
 from ..releases.locking import MAKE_LOCK
 from .app_files import AppFolder, check_app_folder
@@ -73,11 +74,23 @@ def _check_init(
     bases = [posixpath.basename(path) for path in paths]
     for number, path in enumerate(paths):
         where = catalog.where(name, "database", "init", number)
-        _is_there(where, path, project_dir, files, report)
+        if _is_there(where, path, project_dir, files, report):
+            _check_format(where, path, absolute(project_dir, path), files, report)
         first = bases.index(bases[number])
         if first != number:
             what = f"{shown(path)} is named like {shown(paths[first])}"
             report.refuse(where, what, "rename one: applied scripts are recorded by file name")
+
+
+def _check_format(where: str, path: str, full: str, files: ProjectFiles, report: Report) -> None:
+    """Refuse an init script that is neither SQL nor a dump of one database in one file."""
+    if inside := files.names(full):
+        convert = f"convert it: pg_restore --file dump.sql {path}"
+        report.refuse(
+            where, f"{shown(path)} is a folder", convert if "toc.dat" in inside else "name each of its files"
+        )
+    elif found := dumps.other_format(files.start(full, dumps.START_BYTES)):
+        report.refuse(where, f"{shown(path)} {found[0]}", found[1])
 
 
 def _is_there(where: str, path: str, project_dir: str, files: ProjectFiles, report: Report) -> bool:

@@ -125,7 +125,7 @@ argument_specs:
                 type: str
                 required: true
           init:
-            description: SQL scripts on the controller that run once per database, as the owner.
+            description: SQL scripts or dumps on the controller that run once per database, as the owner.
             type: list
             elements: str
             default: []

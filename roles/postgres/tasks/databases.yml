@@ -6,7 +6,7 @@
     passwords: "{{ dict(__postgres_database_roles | zip(query('tandem.platform.secret', *__postgres_secret_paths))) }}"
     temporary_passwords: >-
       {{ dict(__postgres_database_roles | zip(query('tandem.platform.secret', *__postgres_secret_paths, valid='temporary'))) }}
-    scripts: "{{ dict(__postgres_init_scripts | zip(query('ansible.builtin.file', *__postgres_init_scripts))) }}"
+    scripts: "{{ dict(__postgres_init_scripts | zip(query('tandem.platform.init_script', *__postgres_init_scripts))) }}"
     absent: "{{ postgres_nodes | rejectattr('host', 'in', ansible_play_hosts) | map(attribute='name') }}"
   vars:
     __postgres_secret_paths: "{{ __postgres_database_roles | map('regex_replace', '^', 'postgres/') | list }}"

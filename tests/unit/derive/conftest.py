@@ -200,6 +200,9 @@ class Table:
     def text(self, path):
         return self.table.get(path)
 
+    def start(self, path, size):
+        return (self.text(path) or "").encode(errors="surrogateescape")[:size]
+
     def names(self, folder):
         return sorted(
             path.removeprefix(folder + "/") for path in self.table if path.rpartition("/")[0] == folder

@@ -23,9 +23,12 @@ class AnyFiles:
             KEY if path.endswith(".asc") else "gunicorn==23.0\npika==1.4\n" if path.endswith(".lock") else ""
         )
 
+    def start(self, path: str, size: int) -> bytes:
+        return b""
+
     def names(self, folder: str) -> list[str]:
-        # Programs and env files are no folders.
-        program = re.search(r"\.gz$|\.env$|downloads/|checksum$", folder)
+        # Programs, env files and SQL files are no folders.
+        program = re.search(r"\.gz$|\.env$|\.sql$|downloads/|checksum$", folder)
         return [] if program else ["pyproject.toml", "requirements.lock"]
 
 

@@ -1,0 +1,123 @@
+"""Files of `database.init`: dumps as people have them, with the real Postgres."""
+
+import gzip
+import json
+import subprocess
+from pathlib import Path
+
+import ansible
+import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible.parsing.vault import VaultLib, VaultSecret
+from ansible_collections.tandem.platform.plugins.lookup.init_script import LookupModule
+from ansible_collections.tandem.platform.plugins.module_utils.postgres import dumps
+
+from tests.support.host_sandbox import on_host
+from tests.unit.derive.conftest import PROJECT, Case
+from tests.unit.postgres.test_copying import ROOT, START
+
+
+@pytest.fixture(scope="module")
+def results(tmp_path_factory):
+    command = on_host(
+        tmp_path_factory.mktemp("dumps"),
+        *("--tmpfs", "/tmp", "--unshare-ipc", "--clearenv", "--setenv", "PATH", "/usr/sbin:/usr/bin"),
+        *("--ro-bind", str(ROOT), "/run/repository"),
+        *("--ro-bind", str(Path(ansible.__file__).parent), "/run/ansible"),
+        *("sh", "-ec", START.replace("copied_database.py", "loaded_dumps.py")),
+    )
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stderr[-4000:]
+    return json.loads(done.stdout)
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        *("-Fp", "-Fc", "-Ft", "-Z6", "--inserts", "--clean", "--create --clean --if-exists"),
+        *("--use-set-session-authorization", "--encoding=LATIN1", "--no-owner --no-acl"),
+        *("custom with gzip", "CR LF", "Notepad", "PowerShell"),
+    ],
+)
+def test_a_dump_is_loaded_once_for_the_roles_of_the_service(results, name):
+    text = results["text"]
+    assert results[name] == {"rows": [[text, text, text, 1, "web_owner", True]], "warned": False, "again": []}
+
+
+@pytest.mark.parametrize(
+    ("name", "cause"),
+    [
+        ("cut in rows", "is incomplete"),
+        ("cut gzip", "can't be unpacked"),
+        ("cut custom", "pg_restore: error"),
+        ("custom by PowerShell", "pg_dump --file"),
+        ("all", "pg_dumpall"),
+        ("extension", "database.extensions"),
+        ("script", 'role "reports" does not exist'),  # only dumps are adapted
+        ("appended", 'role "reports" does not exist'),
+    ],
+)
+def test_a_failure_names_the_cause_and_leaves_nothing(results, name, cause):
+    assert cause in results[name]["error"]
+    assert results[name]["left"] == 0
+
+
+def test_a_dump_without_its_end_gets_a_warning(results):
+    assert results["cut between statements"]["warned"]
+
+
+def test_privileges_of_the_service_stay(results):
+    assert results["grants"]["rows"] == [[True]]
+
+
+def test_a_dump_can_replace_tables(results):
+    assert results["replaced"]["rows"] == [[2]]
+
+
+@pytest.mark.parametrize("encrypted", [False, True])
+def test_the_lookup_passes_on_any_file_and_scripts_keep_their_checksums(tmp_path, encrypted):
+    secrets = [("default", VaultSecret(b"password"))]
+    loader = DataLoader()
+    loader.set_vault_secrets(secrets)
+    files = {tmp_path / "a.sql": "select 'é';\r\n\n".encode(), tmp_path / "b.dump": b"PGDMP\x01\x00\xe9 \n"}
+    for path, content in files.items():
+        path.write_bytes(VaultLib(secrets).encrypt(content) if encrypted else content)
+    script, dump = LookupModule(loader).run([str(path) for path in files], {"ansible_search_path": []})
+    assert script == "select 'é';"
+    assert dumps.to_bytes(json.loads(json.dumps(dump))) == files[tmp_path / "b.dump"]
+
+
+def problems(content):
+    case = Case()
+    case.files[f"{PROJECT}/sql/users.sql"] = content.decode(errors="surrogateescape")
+    return [str(problem) for problem in case.derive().problems]
+
+
+@pytest.mark.parametrize(
+    ("content", "cause"),
+    [
+        (b"--\n-- PostgreSQL database cluster dump\n", "pg_dumpall"),
+        (gzip.compress(b"--\n-- PostgreSQL database cluster dump\n", mtime=0), "pg_dumpall"),
+        (b"-- MySQL dump 10.13\n", "MySQL"),
+        (b"SQLite format 3\0", "SQLite"),
+        (b"PK\x03\x04", "zip"),
+        (b"\x28\xb5\x2f\xfd", "zstd"),
+        (b"version https://git-lfs.github.com/spec/v1\n", "git lfs pull"),
+        ("PGDMP\x01".encode("utf-16"), "PowerShell"),
+    ],
+)
+def test_the_validation_refuses_what_can_not_be_loaded(content, cause):
+    (problem,) = problems(content)
+    assert problem.startswith("services.users.database.init[0]: ") and cause in problem
+
+
+@pytest.mark.parametrize("content", [b"", b"PGDMP\x01\x10\0", gzip.compress(b"select 1;", mtime=0)])
+def test_the_validation_accepts_dumps(content):
+    assert problems(content) == []
+
+
+def test_the_validation_refuses_the_directory_format():
+    case = Case()
+    case.files[f"{PROJECT}/sql/users.sql/toc.dat"] = "PGDMP"
+    (problem,) = case.derive().problems
+    assert "is a folder" in problem.what and "pg_restore" in problem.fix
