@@ -66,6 +66,8 @@ class Instance(BaseHTTPRequestHandler):
         kind = self.path.rpartition("/")[2]
         if self.headers.get("Upgrade"):
             return self.echo()
+        if kind == "cookies":
+            return self.cookies()
         if kind == "events":
             return self.events()
         if kind == "slow":
@@ -95,6 +97,14 @@ class Instance(BaseHTTPRequestHandler):
         self.send_header("Content-Length", str(len(text)))
         self.end_headers()
         self.wfile.write(text.encode())
+
+    def cookies(self):
+        """Set the cookies that have arrived."""
+        self.send_response(200)
+        for cookie in "; ".join(self.headers.get_all("Cookie")).split("; "):
+            self.send_header("Set-Cookie", f"{cookie}; Path=/; Secure; HttpOnly; SameSite=Lax")
+        self.send_header("Content-Length", "0")
+        self.end_headers()
 
     def echo(self):
         """Send back what arrives. Frames of a WebSocket are only data for the platform."""
@@ -168,6 +178,23 @@ def ask(ingress, method, path, body=None, headers=None):
         connection.request(method, path, body, {"Host": "shop.example.org", **(headers or {})})
     answer = connection.getresponse()
     return [answer.status, answer.read().decode()]
+
+
+def cookies(ingress, path, version):
+    """Send 16 KiB of cookies; return the version of HTTP, the status, and whether the response sets all of them."""
+    sent = [f"part{number}={os.urandom(2045).hex()}" for number in range(4)]
+    command = [
+        "curl",
+        "--silent",
+        "--insecure",
+        "--include",
+        f"--http{version}",
+        "-H",
+        f"Cookie: {'; '.join(sent)}",
+    ]
+    command += ["--resolve", f"shop.example.org:443:{ADDRESSES[ingress]}", f"https://shop.example.org{path}"]
+    answer = subprocess.run(command, capture_output=True, text=True, check=False).stdout
+    return [*answer.split()[:2], all(cookie in answer for cookie in sent)]
 
 
 class WebSocket:
@@ -382,6 +409,8 @@ def main():
             requests.send(f"{ingress} events", events, ingress, f"{path}events")
             requests.send(f"{ingress} slow", ask, ingress, "GET", f"{path}slow")
             requests.send(f"{ingress} upload", upload, ingress, f"{path}file", 2_000_000, PAUSE)
+            for version in ("1.1", "2"):
+                requests.send(f"{ingress} cookies {version}", cookies, ingress, f"{path}cookies", version)
         requests.send("cached websocket", websocket, "nginx", "/chat/cached/socket")
         requests.send("cached events", events, "nginx", "/chat/cached/events")
         requests.send("call websocket", websocket, "call", "/socket")

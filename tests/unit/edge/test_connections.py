@@ -120,6 +120,19 @@ def test_each_event_of_a_stream_arrives_at_once(results, name):
     assert status == 200 and second - first > PAUSE_SECONDS / 2
 
 
+@pytest.mark.parametrize(
+    ("name", "version"), [("nginx", "1.1"), ("nginx", "2"), ("haproxy", "1.1"), ("haproxy", "2")]
+)
+def test_large_cookies_are_sent_and_set(results, name, version):
+    assert results[f"{name} cookies {version}"] == [f"HTTP/{version}", "200", True]
+
+
+def test_the_inventory_can_set_the_size_of_headers():
+    site = views()["msk-edge1"]["nginx"] | {"directives": {"http": ["large_client_header_buffers 4 32k;"]}}
+    text = render("nginx", "nginx.conf.j2", nginx_site=site, nginx_tls={"certificate": "a", "key": "b"})
+    assert text.count("large_client_header_buffers") == 1
+
+
 def test_haproxy_forwards_only_requests_for_known_names(results):
     assert results["names"] == {
         "shop.example.org": 200,
