@@ -26,6 +26,7 @@ from ..model.environments import combined, fixed, with_secrets, without_unknown_
 from ..model.references import Lookup
 from ..releases.runtimes import SYSTEM_CERTIFICATES
 from . import images, supervised, timers
+from .header_limits import header_limits
 
 RUNNER = "timer_runner"  # a package in /opt/tandem/lib
 SETTINGS = "/etc/tandem/services"
@@ -216,6 +217,7 @@ class Inputs:
         if runtimes := self.release.get("runtimes"):
             certificates = {"NODE_EXTRA_CA_CERTS": SYSTEM_CERTIFICATES} if "node" in runtimes else {}
             defaults = {"PATH": programs.search_path(self.release), **certificates, **defaults}
+        defaults = {**header_limits(self.view, self.release), **defaults}
         first = fixed(own, self.view["port"])
         files: dict[str, str] = {}
         for path, text in self.env_files.items():
