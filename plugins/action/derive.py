@@ -22,7 +22,7 @@ from ansible.template import Templar
 try:
     from ..plugin_utils.derive import Inputs, derive
     from ..plugin_utils.model.calendars import controller_calendar
-    from ..plugin_utils.model.plain import Plainer
+    from ..plugin_utils.model.plain import Plainer, TooLarge
     from ..plugin_utils.model.previews import known
     from ..plugin_utils.model.project_files import ControllerFiles
     from ..plugin_utils.model.settings import HOST_VARIABLES, PREFIX
@@ -56,7 +56,10 @@ class ActionModule(ActionBase):
                 "Fix: pip install 'pydantic>=2.7' where ansible-playbook is installed."
             )
         report = Report()
-        inputs = read_inputs(task_vars or {}, self._templar, report)
+        try:
+            inputs = read_inputs(task_vars or {}, self._templar, report)
+        except TooLarge:
+            return {**result, "failed": True, "msg": text_of(report.problems, report.places)}
         found = self._ssh((task_vars or {}).get("hostvars", {}), inputs.hosts)
         hosts = {host: {**variables, **found.get(host, {})} for host, variables in inputs.hosts.items()}
         inputs = replace(inputs, hosts=hosts)
@@ -108,7 +111,10 @@ def news(problems: list[Problem], unevaluated: list[Problem]) -> list[Problem]:
 
 
 def read_inputs(task_vars: Mapping[str, Any], templar: Templar, report: Report) -> Inputs:
-    """Return the inventory as plain data: the variables of group ``platform``, evaluated for each host."""
+    """Return the inventory as plain data: the variables of group ``platform``, evaluated for each host.
+
+    Raises `TooLarge`.
+    """
     groups = {str(name): [str(host) for host in hosts] for name, hosts in task_vars["groups"].items()}
     raw = {host: task_vars["hostvars"].raw_get(host) for host in groups.get(GROUP, [])}
     common: dict[str, Any] = {}

@@ -16,6 +16,7 @@ from typing import Any, NoReturn
 
 import click
 
+from tandem_cli import yaml_limits
 from tandem_cli.locales import utf8
 from tandem_cli.syntax import PARSER_ERROR, errors, sources
 from tandem_cli.versions import COLLECTION, missing_collection
@@ -85,6 +86,9 @@ def execute(playbook: str, options: dict[str, Any], plays: bool = True, **variab
             "There is no inventory here. Next: cd into the folder that `tandem new` has created, or use -i",
             err=True,
         )
+        return 1
+    if too_large := list(yaml_limits.errors(yaml_limits.sources(options["inventory"]))):
+        click.echo("\n".join(too_large), err=True)
         return 1
     log = os.environ.get("ANSIBLE_LOG_PATH") or str(new_log(playbook))
     environment = {

@@ -9,16 +9,18 @@ here repeats a value: it may be a secret.
 from __future__ import annotations
 
 import re
+from bisect import bisect_right
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from itertools import accumulate
 
 from . import names
-from .references import Lookup, expand
+from .references import BeyondLimit, Lookup, check_length, expand
 
 STATEMENT = re.compile(r"(?:export\s+)?(?P<name>[\w.\[\]-]+)\s*[=:](?P<space>\s*)(?P<value>.*)", re.DOTALL)
 NAME_ALONE = re.compile(r"(?:export\s+)?[A-Za-z_][A-Za-z0-9_]*")
 COMMENT = re.compile(r"\s#")
-AFTER_QUOTE = re.compile(r"\s*(#.*)?")
+AFTER_QUOTE = re.compile(r"[^\S\n]*(#|$)", re.MULTILINE)
 DOUBLE_QUOTED = re.compile(r'"((?:[^"\\]|\\.)*)"', re.DOTALL)
 SINGLE_QUOTED = re.compile(r"'((?:[^'\\]|\\.)*)'", re.DOTALL)
 PAIR = re.compile(r"\\(.)", re.DOTALL)
@@ -26,6 +28,7 @@ ESCAPE = re.compile(r'\\(?:([abfnrtv$"\\])|0(?!000)([0-3][0-7]{2}))')
 ESCAPED = {"a": "\a", "b": "\b", "f": "\f", "n": "\n", "r": "\r", "t": "\t", "v": "\v", '"': '"', "\\": "\\"}
 DOLLAR = "\0"  # stands for an escaped dollar sign, which begins no reference
 TYPOGRAPHIC = "\u201c\u201d\u201e\u00ab\u00bb\u2018\u2019"
+MAX_FILE_BYTES = 6 * 1024 * 1024  # of all variables; Linux starts no process with more
 QUOTING = "write NAME=value, and quotes around a value with several lines"
 
 
@@ -63,7 +66,12 @@ def read_env_file(text: str, first: Lookup = no_variables, then: Mapping[str, st
         return found
     reader = _Reader(text.removeprefix("\ufeff"), first, then or {}, found)
     while reader.number < len(reader.lines):
-        reader.read_statement()
+        line = reader.number + 1
+        try:
+            reader.read_statement()
+        except BeyondLimit as error:
+            found.problems.append(Remark(line, *error.args))
+            break
     return found
 
 
@@ -88,11 +96,15 @@ class _Reader:
     """Reads one statement after another; `number` is the index of the next line."""
 
     def __init__(self, text: str, first: Lookup, then: Mapping[str, str], found: EnvFile) -> None:
-        self.lines = text.replace("\r\n", "\n").replace("\r", "\n").split("\n")
-        self.number = 0
+        self._text = text.replace("\r\n", "\n").replace("\r", "\n")
+        self.lines = self._text.split("\n")
+        self.number = self._size = 0
+        self._starts = [0, *accumulate(len(line) + 1 for line in self.lines)]
+        self._key_ends = [number for number, line in enumerate(self.lines, 1) if line.startswith("-----END ")]
         self._first, self._then, self._found = first, then, found
 
     def read_statement(self) -> None:
+        """Read the next line, and those that continue it. Raises `BeyondLimit`."""
         line = self.lines[self.number].lstrip()
         number, self.number = self.number + 1, self.number + 1
         if not line or line.startswith("#"):
@@ -103,6 +115,11 @@ class _Reader:
             self._found.problems.append(Remark(number, what, QUOTING))
             return
         value = self._value(number, match["space"], match["value"])
+        self._size += check_length(match["name"], value)
+        if self._size > MAX_FILE_BYTES:
+            raise BeyondLimit(
+                f"the variables have more than {MAX_FILE_BYTES >> 20} MiB", "pass long values as files"
+            )
         if not names.ENVIRONMENT_NAME.fullmatch(match["name"]):
             what = "the variable is left out: systemd passes none with such a name"
             self._notice(number, what, "use a-z, A-Z, 0-9 and _, not a digit first")
@@ -132,17 +149,14 @@ class _Reader:
 
     def _end_of_key(self) -> int | None:
         """Return the number of the next line that ends a key in PEM form."""
-        following = enumerate(self.lines[self.number :], start=self.number + 1)
-        return next((number for number, line in following if line.startswith("-----END ")), None)
+        index = bisect_right(self._key_ends, self.number)
+        return self._key_ends[index] if index < len(self._key_ends) else None
 
     def _quoted(self, number: int, text: str) -> str:
         """Return a value in quotes, which can end in a later line."""
-        pattern, rest = DOUBLE_QUOTED if text[0] == '"' else SINGLE_QUOTED, text
-        match = pattern.match(rest)
-        if match is None:
-            rest = "\n".join([text, *self.lines[self.number :]])
-            match = pattern.match(rest)
-        if match is not None and AFTER_QUOTE.fullmatch(rest[match.end() :].partition("\n")[0]):
+        pattern = DOUBLE_QUOTED if text[0] == '"' else SINGLE_QUOTED
+        match = pattern.match(self._text, self._starts[self.number] - 1 - len(text))
+        if match is not None and AFTER_QUOTE.match(self._text, match.end()):
             self.number += match[0].count("\n")
             if text[0] == "'":
                 return PAIR.sub(lambda pair: "'" if pair[1] == "'" else pair[0], match[1])

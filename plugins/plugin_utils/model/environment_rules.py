@@ -6,13 +6,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from contextlib import suppress
 
 from ..problems import Report, listing
 from .catalog import Catalog
 from .env_files import EnvFile, read_env_file
-from .environments import fixed
+from .environments import fixed, replaced
 from .project_files import ProjectFiles, absolute
-from .references import BARE, DOLLARS, expand_braced, referenced_names
+from .references import BARE, DOLLARS, BeyondLimit, expand_braced, referenced_names
 from .service import Service
 from .service_names import PLATFORM_SETS, PYTHON_FLAGS, derived_names, is_derived, replaceable_names
 
@@ -54,6 +55,13 @@ def check_values(
         if "PORT" in asked and len(service.ports) > 1:
             report.warn(f"{where}: {full} {OWN_PORT}")
         values |= found.values
+    results = replaced(own, {**defaults, **values})
+    for variable in own:
+        try:
+            next(results)
+        except BeyondLimit as error:
+            report.refuse(catalog.where(name, "environment", variable), *error.args)
+            return
     known = {**own, **defaults, **values, "PORT": "" if service.port is not None else values.get("PORT")}
     for variable, text in sorted(service.environment.items()):
         _name_invisible(f"{catalog.where(name, 'environment', variable)}:", text, report)
@@ -106,7 +114,10 @@ def _check_references(
     where: str, text: str, known: Mapping[str, str | None], service: Service, report: Report
 ) -> None:
     unset: list[str] = []
-    expand_braced(text, known.get, unset.append)
+    with suppress(
+        BeyondLimit
+    ):  # only before the references in `known` are replaced, or in a variable without effect
+        expand_braced(text, known.get, unset.append)
     if unset:
         report.warn(
             f"{where}: refers to {listing(set(unset))}, which is not set, and stays as written. Next: set it in "

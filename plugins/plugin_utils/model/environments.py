@@ -8,14 +8,15 @@ itself can't be replaced.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
 
-from .references import expand_braced, referenced_names
+from .references import MAX_LEVELS, TOO_DEEP, BeyondLimit, check_length, expand_braced, referenced_names
 from .secret_references import REFERENCE, resolve
 from .service import Service
 from .service_names import REPLACEABLE_NAMES, is_derived, is_of_unit
 
 KEPT = "\0"  # stands for the dollar sign of a reference in an env file to a secret that the service does not have
+MAX_REFERENCES = 100_000  # that are replaced in the variables of one service
 
 
 def settled(service: Service) -> Service:
@@ -31,7 +32,10 @@ def settled(service: Service) -> Service:
         others = referenced_names(text)
         if "$$" in text or any(is_derived(name, service) or name in REPLACEABLE_NAMES for name in others):
             return text
-        found = expand_braced(text, {**own, variable: None}.get, str)
+        try:
+            found = expand_braced(text, lambda name: None if name == variable else own.get(name), str)
+        except BeyondLimit:
+            return text  # the rules refuse it
         return text if referenced_names(found) else found
 
     return service.model_copy(update={"environment": {name: value(name, text) for name, text in own.items()}})
@@ -49,16 +53,34 @@ def fixed(own: Mapping[str, str], port: int | None) -> dict[str, str]:
 def combined(
     own: Mapping[str, str], files: Mapping[str, str], defaults: Mapping[str, str], port: int | None
 ) -> dict[str, str]:
-    """Return all variables, references replaced, except those to secrets."""
+    """Return all variables, references replaced, except those to secrets. Raises `BeyondLimit`."""
     others = {**defaults, **files, **({"PORT": str(port)} if port is not None else {})}
+    kept = {name: text for name, text in files.items() if not is_of_unit(name, port)}
+    return {**defaults, **kept, **dict(zip(own, replaced(own, others), strict=True))}
+
+
+def replaced(own: Mapping[str, str], others: Mapping[str, str]) -> Iterator[str]:
+    """Yield the value of each variable of the catalog, references replaced. Raises `BeyondLimit`."""
+    references = 0
 
     def value(name: str, asking: tuple[str, ...]) -> str | None:
+        nonlocal references
+        references += 1
+        if references > MAX_REFERENCES:
+            raise BeyondLimit(f"the variables need more than {MAX_REFERENCES} references", TOO_DEEP[1])
+        if len(asking) > MAX_LEVELS:
+            raise BeyondLimit(*TOO_DEEP)
         if name not in own or name in asking:
             return others.get(name)
         return expand_braced(own[name], lambda other: value(other, (*asking, name)), str)
 
-    kept = {name: text for name, text in files.items() if not is_of_unit(name, port)}
-    return {**defaults, **kept, **{name: value(name, ()) or "" for name in own}}
+    for name in own:
+        try:
+            found = value(name, ()) or ""
+        except RecursionError:  # many variables, each with many levels
+            raise BeyondLimit(*TOO_DEEP) from None
+        check_length(name, found)
+        yield found
 
 
 def with_secrets(values: Mapping[str, str], credentials: Mapping[str, str]) -> dict[str, str]:

@@ -20,6 +20,14 @@ TRUTH_VALUE = (
 LOST = (
     'YAML can have changed this value, as 3.10 to 3.1 and NO to false. Next: put it in quotes, as in "3.10"'
 )
+MAX_DEPTH = 100  # levels of lists and mappings
+MAX_VALUES = 200_000  # of all variables together
+TEXT_LENGTH = 100  # so many characters count as a further value
+SHOWN_KEY = re.compile(r"[^.\[]*(?:\.[^.\[]*){0,2}")  # as in services.web.command
+
+
+class TooLarge(Exception):
+    """The variables are beyond a limit, and can't be read to their end. The report has the problem."""
 
 
 class Unevaluated:
@@ -41,9 +49,10 @@ class Plainer:
         self._errors = errors
         self._report = report
         self._texts = Texts()
+        self._depth = self._values = 0
 
     def plain(self, where: str, value: Any) -> Any:
-        """Return a variable's value as plain data; what fails is reported under its key."""
+        """Return a variable's value as plain data; what fails is reported under its key. Raises `TooLarge`."""
         self._note_place(where, where, value)
         return self._item(where, lambda: value)
 
@@ -65,9 +74,28 @@ class Plainer:
             )
             self._report.refuse(where, f"can't be evaluated: {message}", fix)
             return Unevaluated()
+        self._count(where, value)
         if key is not None and not isinstance(value, Mapping | list | tuple | str | None):
             return self._as_written(where, key, raw, value)
-        return self._plain(where, value)
+        self._depth += 1
+        found = self._plain(where, value)
+        self._depth -= 1
+        return found
+
+    def _count(self, where: str, value: Any) -> None:
+        """Count a value, each time that an alias repeats it. Raises `TooLarge`."""
+        self._values += 1 + (len(value) // TEXT_LENGTH if isinstance(value, str) else 0)
+        if self._depth > MAX_DEPTH:
+            what, fix = (
+                f"has more than {MAX_DEPTH} levels",
+                "nest less deeply, and use no alias within its own anchor",
+            )
+        elif self._values > MAX_VALUES:
+            what, fix = f"up to here, the inventory has more than {MAX_VALUES} values", "use fewer aliases"
+        else:
+            return
+        self._report.refuse(SHOWN_KEY.findall(where)[0], what, fix)
+        raise TooLarge
 
     def _as_written(self, where: str, key: Any, raw: Any, value: Any) -> Any:
         """Return a variable's number, date or truth value as its text in the file, if that is known."""

@@ -26,23 +26,70 @@ BRACED = re.compile(rf"\$\{{({NAME})(?:(:?[-+?])(.*))?\}}", re.DOTALL)
 # In the catalog, only references in braces count; two dollar signs before one make it plain text.
 IN_CATALOG = re.compile(rf"(\$\$|\$)(?=\{{({NAME})(?:\}}|:?[-+?]))")
 DOLLARS = re.compile(rf"\$\$(?!\{{{NAME}(?:\}}|:?[-+?]))")  # what Compose would read as one dollar sign
+BRACES = re.compile(r"\$?\{|\}")
+
+MAX_BYTES = 128 * 1024  # of NAME=value with its end; Linux starts no process with a longer variable
+MAX_LEVELS = 50
+TOO_LONG = (
+    f"the variable is longer than {MAX_BYTES // 1024} KiB",
+    "shorten it, or pass it as a file or secret",
+)
+TOO_DEEP = (f"the references have more than {MAX_LEVELS} levels", "write the value with fewer references")
+
+
+class BeyondLimit(ValueError):
+    """A variable is beyond a limit. The arguments: what is wrong, and the fix."""
+
+
+def check_length(name: str, value: str) -> int:
+    """Return the size of a variable in bytes. Raises `BeyondLimit`."""
+    size = len(f"{name}={value}\0".encode(errors="replace"))
+    if size > MAX_BYTES:
+        raise BeyondLimit(*TOO_LONG)
+    return size
 
 
 def expand(text: str, lookup: Lookup, unset: Unset) -> str:
-    """Return a value of an env file with all references replaced; ``$$`` is one dollar sign."""
-    return "".join(_parts(text, lookup, unset))
+    """Return a value of an env file with all references replaced; ``$$`` is one dollar sign. Raises `BeyondLimit`."""
+    return _joined(text, _parts(text, lookup, unset))
 
 
 def expand_braced(text: str, lookup: Lookup, unset: Unset) -> str:
-    """Return a value of the catalog with its references in braces replaced; ``$${NAME}`` stands for ``${NAME}``."""
-    found, position = "", 0
+    """Return a value of the catalog with its references in braces replaced; ``$${NAME}`` stands for ``${NAME}``.
+
+    Raises `BeyondLimit`.
+    """
+    return _joined(text, _braced_parts(text, lookup, unset))
+
+
+def _joined(text: str, parts: Iterator[str]) -> str:
+    """Return the parts of a text as one, but read none beyond a limit. Raises `BeyondLimit`."""
+    levels = [0]  # for each open brace, how many references are open
+    for brace in BRACES.findall(text):
+        if brace != "}":
+            levels.append(levels[-1] + (brace == "${"))
+        elif len(levels) > 1:
+            levels.pop()
+        if levels[-1] > MAX_LEVELS:
+            raise BeyondLimit(*TOO_DEEP)
+    found, length = [], 0
+    for part in parts:
+        found.append(part)
+        length += len(part)
+        if length > MAX_BYTES:
+            raise BeyondLimit(*TOO_LONG)
+    return "".join(found)
+
+
+def _braced_parts(text: str, lookup: Lookup, unset: Unset) -> Iterator[str]:
+    position = 0
     while match := IN_CATALOG.search(text, position):
-        found += text[position : match.start()]
+        yield text[position : match.start()]
         start = match.end() - 1
         position = _end(text, match.end())
         reference = text[start:position]
-        found += reference if match[1] == "$$" else _replaced(reference, lookup, unset, expand_braced)
-    return found + text[position:]
+        yield reference if match[1] == "$$" else _replaced(reference, lookup, unset, expand_braced)
+    yield text[position:]
 
 
 def referenced_names(text: str) -> set[str]:
