@@ -62,7 +62,8 @@ PRIVILEGES = re.compile(
 )
 # Of `pg_dump --clean`. The schema public is there already.
 CLEANING = re.compile(
-    rb'DROP .*|ALTER (?:FOREIGN )?TABLE .* DROP (?:CONSTRAINT .*|DEFAULT;)|CREATE SCHEMA "?public"?;',
+    rb'DROP .*|ALTER (?:FOREIGN )?TABLE .* DROP (?:CONSTRAINT .*|DEFAULT;)|CREATE SCHEMA "?public"?;'
+    rb"|SELECT pg_catalog\.lo_unlink\(.*",
     re.DOTALL,
 )
 ROWS = re.compile(rb"COPY .* FROM stdin;", re.DOTALL | re.IGNORECASE)

@@ -109,7 +109,7 @@ def _parts(text: str, lookup: Lookup, unset: Unset) -> Iterator[str]:
             yield _replaced(text[start:position], lookup, unset, expand)
         elif bare := BARE.match(text, start):
             position = bare.end()
-            yield _value(bare[1], bare[0], lookup, unset)
+            yield _value(bare[1], bare[0], lookup(bare[1]), unset)
         else:
             yield "$"
             position = start + 1
@@ -142,11 +142,10 @@ def _replaced(reference: str, lookup: Lookup, unset: Unset, expand_word: Expand)
     if operator in ("?", ":?") and not is_set:
         unset(name)
         return reference
-    return _value(name, reference, lookup, unset)
+    return _value(name, reference, value, unset)
 
 
-def _value(name: str, reference: str, lookup: Lookup, unset: Unset) -> str:
-    value = lookup(name)
+def _value(name: str, reference: str, value: str | None, unset: Unset) -> str:
     if value is None:
         unset(name)
         return reference

@@ -25,9 +25,9 @@ def levels(first, form):
 
 
 TOO_LARGE = {
-    "aliases": (levels("[x]", "[%s]"), 7, "200000 values"),
+    "aliases": (levels("[x]", "[%s]"), 6, "200000 values"),
     "merges": (levels("{x: 1}", "{<<: [%s]}"), 6, "200000 values"),
-    "long text": (levels("x" * 1_000_000, "[%s]"), 3, "200000 values"),
+    "long text": (levels("x" * 100_000, "[%s]"), 4, "200000 values"),
     "itself": ("a: 1\nservices: &all {web: {command: *all}}", 2, "contains itself"),
     "nesting": ("a: 1\nservices: " + "[" * 100_000 + "]" * 100_000, 2, "100 levels"),
     "nested aliases": (
@@ -134,7 +134,7 @@ def test_large_env_files_are_read():
 
 ENVIRONMENTS = {
     "doubling": (doubling("1234567890" * 100), "A8", "128 KiB"),
-    "doubling nothing": (doubling(""), "A15", "100000 references"),
+    "doubling nothing": (doubling(""), "A16", "100000 references"),
     "long": ({"A": "x" * 200_000}, "A", "128 KiB"),
     "nested": ({"A": "${B:-" * 5000 + "}" * 5000}, "A", "50 levels"),
     "chain": ({f"A{n}": f"${{A{n + 1}}}" for n in range(2000)}, "A0", "50 levels"),
@@ -146,3 +146,8 @@ def test_a_variable_of_the_catalog_is_refused(case, name):
     case.services["users"]["environment"], variable, cause = ENVIRONMENTS[name]
     problem = next(one for one in case.problems if one.where.startswith("services.users."))
     assert problem.where == f"services.users.environment.{variable}" and cause in problem.what
+
+
+def test_a_chain_within_the_limit_is_accepted(case):
+    case.services["users"]["environment"] = {f"A{n}": f"${{A{n + 1}}}" for n in range(50)} | {"A50": "end"}
+    assert case.problems == []
