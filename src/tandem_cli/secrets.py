@@ -51,6 +51,8 @@ def value_of(content: bytes) -> bytes:
 
 def store_secret(options: dict[str, Any], service: str, name: str, file: Path) -> NoReturn:
     """Store the content of a file as a secret, and exit."""
+    if file.read_bytes()[-1:].isspace():
+        click.echo("The value ends with a space or an empty line, which is a part of the secret.", err=True)
     code = execute("secrets", options, plays=False, step="set", service=service, secret=name, file=str(file))
     if not code and not options["check"]:
         # Those of the platform itself are named like their key in the inventory.

@@ -81,7 +81,7 @@ def _beyond_limit(content: bytes) -> tuple[int, str] | None:
             continue
         parents[-1].values += node.values
         parents[-1].levels = max(parents[-1].levels, node.levels + 1)
-        line = event.start_mark.line + 1
+        line = event.start_mark.line + 1 if event.start_mark else 1
         if not node.is_complete:
             return (
                 line,

@@ -63,6 +63,12 @@ def test_other_content_is_passed_on_as_it_is(store, content):
     assert store["file"] == content
 
 
+@pytest.mark.parametrize(("content", "named"), [(b"k \n", True), (b"k\r\n\r\n", True), (b"k\r\n", False)])
+def test_white_space_at_the_end_is_named(store, content, named):
+    result = CliRunner().invoke(secrets.secrets, ["set", "web", "key"], input=content)
+    assert ("ends with a space" in result.stderr) is named
+
+
 @saved
 def test_an_editor_of_windows(store, monkeypatch, save):
     store["file"] = b"old"
