@@ -44,6 +44,10 @@ class Store:
     def __init__(self, folder: Path) -> None:
         self.folder, self.mode, self.versions = folder, "normal", True
         self.page = 1000  # versions in one response
+        self.region = ""  # for which requests must be signed; empty: any
+        self.kms = False  # then an ETag is not the MD5 of the content
+        self.versions_can_be_deleted = False
+        self.refused: dict[str, int] = {}  # the status for requests with this header, parameter or object
         self.objects: dict[str, list[Version]] = {}
         self._numbers, self._lock = count(1), Lock()
 
@@ -53,7 +57,8 @@ class Store:
             number = next(self._numbers)
             file = self.folder / str(number)
             file.write_bytes(content)
-            etag = hashlib.md5(content, usedforsecurity=False).hexdigest()
+            hashed = file.name.encode() if self.kms else content
+            etag = hashlib.md5(hashed, usedforsecurity=False).hexdigest()
             version = Version(f"v{number}", time.time(), len(content), etag, file, metadata)
             self._add(name, version)
             return version
@@ -121,7 +126,7 @@ def described(name: str, version: Version) -> str:
 
 
 class Handler(BaseHTTPRequestHandler):
-    """The requests of restic and rclone."""
+    """The requests of restic and of Tandem."""
 
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
@@ -143,6 +148,13 @@ class Handler(BaseHTTPRequestHandler):
         if f"Credential={KEY_ID}/" not in given or not given.endswith(signature(self, self.secret)):
             self._refuse(403, "SignatureDoesNotMatch")
             return False
+        if self.store.region and f"/{self.store.region}/s3/" not in given:
+            self._refuse(400, "AuthorizationHeaderMalformed")
+            return False
+        for word, status in self.store.refused.items():
+            if word in self.headers or word in self.query or word == self.name:
+                self._refuse(status, "NotImplemented" if status == 501 else "AccessDenied")
+                return False
         return True
 
     def do_GET(self) -> None:
@@ -181,16 +193,21 @@ class Handler(BaseHTTPRequestHandler):
             self._send(200, xml("CopyObjectResult", described(self.name, made)).encode())
             return
         made = self.store.put(self.name, self.body, metadata)
-        self._send(200, ETag=f'"{made.etag}"')
+        more = {"x-amz-version-id": made.id} if self.store.versions else {}
+        self._send(200, ETag=f'"{made.etag}"', **more)
 
     def do_DELETE(self) -> None:
-        """Delete an object, but no version."""
+        """Delete an object, or a version."""
         if not self._begin():
             return
-        if "versionId" in self.query:
+        if "versionId" not in self.query:
+            self.store.delete(self.name)
+        elif self.store.versions_can_be_deleted:
+            versions = self.store.objects[self.name]
+            versions[:] = [item for item in versions if item.id != self.query["versionId"]]
+        else:
             self._refuse(403, "AccessDenied")
             return
-        self.store.delete(self.name)
         self._send(204)
 
     def do_POST(self) -> None:

@@ -21,7 +21,7 @@ import json, sys
 sys.path.insert(0, "/usr/lib/tandem")
 import backup_copy
 store = backup_copy.Store(json.loads(backup_copy.SETTINGS.read_text()))
-store.rclone("delete", f"s3:{store.settings['bucket']}")
+backup_copy.place(store, "", {})
 """
 
 

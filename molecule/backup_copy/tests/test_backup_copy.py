@@ -18,6 +18,7 @@ def test_the_backups_are_copied_and_restored(host: Any) -> None:
     said(host, "systemctl start tandem-backup-copy")
     state = json.loads(said(host, f"{PROGRAM} list"))
     assert state["copied"] and state["verified"]["ok"] and state["versions"], state
+    assert said(host, f"{PROGRAM} versions") == ""
     said(host, f"rm {INFO}")
     said(host, "getent passwd postgres || useradd --system postgres")
     assert "This host has the backups" in said(host, f"{PROGRAM} fetch")

@@ -124,15 +124,17 @@ def copy_in_short(state: Mapping[str, Any]) -> str:
         return f"copy in {state['bucket']}: none yet"
     hours = (state["now"] - state["copied"]) / HOUR
     text = f"copy in {state['bucket']}: {hours:.1f} h old, {size(state['size'])}"
-    return f"{text}; {_checked(state, state)}"
+    return "; ".join(filter(None, [text, _checked(state, state), state.get("notice")]))
 
 
 def store_problems(host: str, state: Mapping[str, Any]) -> Iterator[str]:
     """Return what is wrong with the copy of a host in the S3 store."""
+    if state.get("refused"):
+        yield f"backups: {state['refused']}"
     since = state.get("copied") or state.get("since")
     if since and state["now"] - since > OLD_COPY_HOURS * HOUR:
         yield f"backups: the copy of {host} in {state['bucket']} is {(state['now'] - since) / HOUR:.0f} h old"
     if state.get("verified") and not state["verified"]["ok"]:
         yield f"backups: the check of the copy of {host} failed: {state['verified']['problem']}"
-    if not state.get("versions", True):
+    if state.get("versions") is False:
         yield f"backups: the bucket {state['bucket']} keeps no versions (docs/backups.md#copy-in-an-s3-store)"

@@ -2,10 +2,11 @@
 
 - ``copy``: every five minutes: the repositories of pgBackRest and of restic, and the secret store. Checks them daily.
 - ``fetch``: gets the repositories back, also those that were deleted or overwritten in the bucket.
-- ``versions``: prints a warning if the bucket does not keep the versions that this needs.
+- ``versions``: prints a warning if nothing can be copied, or if the key can destroy the copy.
 - ``list``: prints the state as JSON, for `tandem backups` and `tandem status`.
 
-Each host has a repository of its own in the bucket, PLATFORM/HOST/backups, which is encrypted by restic.
+Each host has a repository of its own in the bucket, PLATFORM/HOST/backups, which is encrypted by restic. Beside it
+are the secret store, and the id of the platform.
 """
 
 import argparse
@@ -16,9 +17,14 @@ import subprocess
 import sys
 import time
 from collections.abc import Mapping
-from datetime import UTC, datetime, timedelta
+from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
+
+sys.path.append(str(Path(__file__).parent))
+
+from s3_client import OWNER, Client, StoreError, Version
 
 SETTINGS = Path("/etc/tandem/backup-copy/store.json")
 LIBRARY = Path("/var/lib")
@@ -27,6 +33,7 @@ CACHE = "/var/cache/tandem-backup-copy"
 # The repositories of pgBackRest and restic.
 FOLDERS = (LIBRARY / "pgbackrest", LIBRARY / "restic")
 SECRETS = LIBRARY / "tandem-secrets/secrets.vault"
+RECORD = SECRETS.with_name("platform.json")
 # In each folder, what `fetch` has got so far, and what it has replaced.
 FETCHED, REPLACED = ".fetched", ".replaced"
 EXCLUDED = (
@@ -37,12 +44,15 @@ EXCLUDED = (
 HEADS = ("pgbackrest/backup/*/backup.info", "restic/*/index/*", "restic/*/snapshots/*")
 FETCHING = "fetching.json"
 BACKUPS, RESTORED = "backups", "restored"
-# Exit codes of restic: some files could not be read; there is no repository; it is locked.
-INCOMPLETE, MISSING, LOCKED = 3, 10, 11
-NO_FOLDER = 3  # of rclone
+# What a restore needs of a repository: not its locks.
+NEEDED = ("config", "keys/", "index/", "snapshots/", "data/")
+PROBE = "tandem-check"
+# Exit codes of restic: some files could not be read; there is no repository; it is locked; the password is wrong.
+INCOMPLETE, MISSING, LOCKED, WRONG_PASSWORD = 3, 10, 11, 12
 ATTEMPTS = 3
 # Deployments wait this long for the store.
 ANSWER_SECONDS = 20
+PARALLEL = 16  # requests
 HOUR, DAY = 3600, 86400
 # Each day, this part of the data is read from the store.
 PARTS = 28
@@ -56,50 +66,47 @@ class Failed(Exception):
     """The copy was not made or not found; the message says why."""
 
 
-class Store:
-    """The bucket. Keys and passwords are only in the environment of the programs."""
+class Foreign(Failed):
+    """The folder in the bucket belongs to another platform."""
 
-    def __init__(self, settings: Mapping[str, Any]) -> None:
+
+class Store:
+    """The bucket. Keys and passwords are only in the environment of restic. `patient`: whether nobody waits."""
+
+    def __init__(self, settings: Mapping[str, Any], patient: bool = True) -> None:
         self.settings = settings
         self.host: str = settings["host"]
         self.place = f"{settings['bucket']}/{settings['folder']}"
+        self.seconds = None if patient else 6 * ANSWER_SECONDS  # for each call of restic
+        seconds, attempts = (60, 4) if patient else (ANSWER_SECONDS, 1)
+        # Without proxies, like restic.
+        self.client = Client(settings, settings["secret_key"], seconds, attempts, proxies=False)
 
-    def environment(self, at: str = "") -> dict[str, str]:
-        """Return the variables of both programs. `at`: the moment of the objects in the remote `old`."""
-        found = {
-            "PATH": "/usr/bin:/bin",
-            "GOMAXPROCS": "1",
-            "AWS_ACCESS_KEY_ID": self.settings["access_key_id"],
-            "AWS_SECRET_ACCESS_KEY": self.settings["secret_key"],
-            "AWS_DEFAULT_REGION": self.settings["region"],
-            "RESTIC_PASSWORD": self.settings["password"],
-            "RESTIC_CACHE_DIR": CACHE,
-            "RCLONE_CONFIG": "",
-        }
-        if self.settings["ca"]:
-            found |= {"RESTIC_CACERT": self.settings["ca"], "RCLONE_CA_CERT": self.settings["ca"]}
-        remote = {
-            "TYPE": "s3",
-            "PROVIDER": "Other",
-            "ENV_AUTH": "true",
-            "ENDPOINT": self.settings["endpoint"],
-            "REGION": self.settings["region"],
-            "NO_CHECK_BUCKET": "true",
-        }
-        for name, more in {"S3": {}, "OLD": {"VERSION_AT": at} if at else {}}.items():
-            found |= {f"RCLONE_CONFIG_{name}_{key}": value for key, value in (remote | more).items()}
-        return found
+    def path(self, name: str, host: str = "") -> str:
+        """Return the whole name of an object in the folder of a host, by default of this one."""
+        return f"{self.settings['folder']}/{host or self.host}/{name}"
 
     def restic(
         self, *arguments: str, host: str = "", folder: str = BACKUPS, check: bool = True
     ) -> subprocess.CompletedProcess[str]:
         """Run restic on the repository of a host, by default of this one; its messages go to the journal."""
-        repository = f"s3:{self.settings['endpoint']}/{self.place}/{host or self.host}/{folder}"
-        environment = self.environment() | {"RESTIC_REPOSITORY": repository}
+        environment = {
+            "PATH": "/usr/bin:/bin",
+            "GOMAXPROCS": "1",
+            "AWS_ACCESS_KEY_ID": self.settings["access_key_id"],
+            "AWS_SECRET_ACCESS_KEY": self.settings["secret_key"],
+            "AWS_DEFAULT_REGION": self.settings["region"],
+            "RESTIC_REPOSITORY": f"s3:{self.settings['endpoint']}/{self.place}/{host or self.host}/{folder}",
+            "RESTIC_PASSWORD": self.settings["password"],
+            "RESTIC_CACHE_DIR": CACHE,
+            **({"RESTIC_CACERT": self.settings["ca"]} if self.settings["ca"] else {}),
+        }
 
         def run(*words: str) -> subprocess.CompletedProcess[str]:
             command = ["restic", "--quiet", *words]
-            return subprocess.run(command, env=environment, check=False, stdout=subprocess.PIPE, text=True)
+            return subprocess.run(
+                command, env=environment, check=False, stdout=subprocess.PIPE, text=True, timeout=self.seconds
+            )
 
         done = run(*arguments)
         if done.returncode == LOCKED:
@@ -109,18 +116,6 @@ class Store:
         if check:
             done.check_returncode()
         return done
-
-    def rclone(self, *arguments: str, at: str = "", seconds: float | None = None) -> str:
-        """Run rclone, for at most some seconds, and return its output."""
-        command = ["rclone", "--contimeout=15s", "--timeout=1m", "--low-level-retries=3", *arguments]
-        return subprocess.run(
-            command,
-            env=self.environment(at),
-            check=True,
-            stdout=subprocess.PIPE,
-            text=True,
-            timeout=seconds,
-        ).stdout
 
     def newest(self, host: str, folder: str = BACKUPS) -> Snapshot | None:
         """Return the newest copy of a host; None if there is none."""
@@ -149,14 +144,51 @@ def copy(store: Store) -> None:
         raise Failed("The backups of this host are incomplete: `fetch` was interrupted. Run it again.")
     state = read() or {"since": time.time(), "copied": 0, "size": 0, "verified": {}, "versions": True}
     try:
-        if SECRETS.exists():
-            store.rclone("copyto", str(SECRETS), f"s3:{store.place}/{store.host}/{SECRETS.name}")
-        state |= take(store)
+        if missing := check_owner(store):
+            store.client.write(store.path(OWNER), missing + b"\n")
+        state["refused"] = ""
+        try:
+            taken = take(store)
+        finally:
+            copy_secrets(store)
+        # Not before: without the secret store, nobody can open the copy.
+        state |= taken
         if due(state["verified"], time.time()):
-            state |= {"verified": verify(store, state["verified"]), "versions": keeps_versions(store)}
+            state["verified"] = verify(store, state["verified"])
+            state["versions"], state["notice"] = protection(store)
+    except Foreign as error:
+        state["refused"] = str(error)
+        raise
     finally:
         write("state.json", json.dumps(state))
         write("copy.prom", "".join(f"tandem_backup_copy_{line}\n" for line in metrics(state)))
+
+
+def check_owner(store: Store) -> bytes:
+    """Raise `Foreign` if the folder of this host is another platform's. Return this platform's id if it lacks it."""
+    own: bytes = json.loads(RECORD.read_text())["platform"].encode() if RECORD.exists() else b""
+    found = (store.client.read(store.path(OWNER)) or b"").strip()
+    problem = (
+        f"{store.place}/{store.host} belongs to another platform, so backups are not copied. Next: choose another "
+        "bucket in platform_backups.s3. If that platform no longer exists, see docs/backups.md#one-platform-per-folder"
+    )
+    if own and found:
+        if own != found:
+            raise Foreign(problem)
+        return b""
+    # Copies of version 0.2.0 have no id, but only their platform has their password.
+    done = store.restic("cat", "config", "--no-lock", check=False)
+    if done.returncode == WRONG_PASSWORD:
+        raise Foreign(problem)
+    if done.returncode != MISSING:
+        done.check_returncode()
+    return own
+
+
+def copy_secrets(store: Store) -> None:
+    """Copy the encrypted secret store if it has changed."""
+    if SECRETS.exists() and (content := SECRETS.read_bytes()) != store.client.read(store.path(SECRETS.name)):
+        store.client.write(store.path(SECRETS.name), content)
 
 
 def take(store: Store) -> dict[str, float]:
@@ -213,10 +245,32 @@ def verify(store: Store, before: Mapping[str, Any]) -> dict[str, Any]:
     return {"at": started, "ok": not problem, "problem": problem}
 
 
-def keeps_versions(store: Store) -> bool:
-    """Tell whether the bucket keeps deleted objects."""
-    command = ("backend", "versioning", f"s3:{store.settings['bucket']}")
-    return store.rclone(*command, seconds=ANSWER_SECONDS).strip() == "Enabled"
+def protection(store: Store) -> tuple[bool | None, str]:
+    """Return whether the bucket keeps versions (None: unknown), and why they may not protect the copy from its key."""
+    versions = None
+    try:
+        versions = store.client.keeps_versions()
+        return versions, "the key can delete old versions" if versions and deletes_versions(store) else ""
+    except StoreError as error:
+        return versions, f"it is not known whether deleted objects can be restored ({error})"
+
+
+def deletes_versions(store: Store) -> bool:
+    """Tell whether the key can delete a version for good, by trying it with an object of its own."""
+    name = store.path(PROBE)
+    version = store.client.write(name, b"test")
+    if not version:
+        store.client.delete(name)
+        raise StoreError("the store does not name the version of a new object")
+    try:
+        store.client.delete(name, version)
+    except StoreError as error:
+        store.client.delete(name)
+        # 400: some stores with Object Lock.
+        if error.status not in (400, 401, 403):
+            raise
+        return False
+    return True
 
 
 def metrics(state: Mapping[str, Any]) -> list[str]:
@@ -261,7 +315,7 @@ def fetch(store: Store, at: str, replace: bool) -> str:
         known["folders"].pop(0)
         write(FETCHING, json.dumps(known))
     if known["folder"] == RESTORED:
-        store.rclone("delete", f"s3:{store.place}/{known['host']}/{RESTORED}/")
+        place(store, store.path(f"{RESTORED}/", known["host"]), {})
     marker.unlink()
     return f"This host has the backups that {known['host']} had at {known['time'][:19]} UTC."
 
@@ -281,12 +335,10 @@ def find(store: Store, at: str) -> dict[str, Any]:
         for host in hosts:
             folder = RESTORED if old else BACKUPS
             if old:
-                moment = at or deleted_after(store, host)
+                moment = datetime.fromisoformat(at).timestamp() if at else deleted_after(store, host)
                 if not moment:
                     continue
-                source, target = (f"{store.place}/{host}/{name}/" for name in (BACKUPS, RESTORED))
-                options = ("--server-side-across-configs", "--transfers=16", "--checkers=16")
-                store.rclone("sync", *options, f"old:{source}", f"s3:{target}", at=moment)
+                place(store, store.path(f"{RESTORED}/", host), objects_at(store, host, moment))
             elif at:
                 continue
             if snapshot := store.newest(host, folder):
@@ -295,26 +347,45 @@ def find(store: Store, at: str) -> dict[str, Any]:
     return {}
 
 
-def deleted_after(store: Store, host: str) -> str:
-    """Return the moment of the last copy whose objects the bucket still has as versions; empty if there is none."""
-    place = f"s3:{store.place}/{host}/{BACKUPS}/snapshots/"
-    try:
-        listed = store.rclone("lsjson", "--s3-versions", "--use-server-modtime", place)
-    except subprocess.CalledProcessError as error:
-        if error.returncode != NO_FOLDER:
-            raise
-        return ""
-    moments = [item["ModTime"][:19] for item in json.loads(listed)]
-    return utc(max(moments), seconds=1) if moments else ""
+def deleted_after(store: Store, host: str) -> float:
+    """Return the moment of the last copy whose objects the bucket still has as versions; 0 if there is none."""
+    versions = store.client.versions(store.path(f"{BACKUPS}/snapshots/", host))
+    return max((version.saved + 1 for version in versions if not version.deleted), default=0)
 
 
-def utc(text: str, seconds: int = 0) -> str:
-    """Return a moment as rclone reads it, some seconds later. Raises `Failed`."""
+def objects_at(store: Store, host: str, moment: float) -> dict[str, Version]:
+    """Return the objects that the repository of a host had at a moment, by their names in it."""
+    folder = store.path(f"{BACKUPS}/", host)
+    found: dict[str, Version] = {}
+    for part in NEEDED:
+        for version in store.client.versions(folder + part):
+            name = version.name.removeprefix(folder)
+            # Some stores tell only whole seconds. Of the others with the same time, the first one is the newest.
+            newer = name not in found or (version.saved, version.latest) > (
+                found[name].saved,
+                found[name].latest,
+            )
+            if version.saved <= moment and newer:
+                found[name] = version
+    return {name: version for name, version in found.items() if not version.deleted}
+
+
+def place(store: Store, folder: str, wanted: Mapping[str, Version]) -> None:
+    """Make a folder of the bucket contain copies of these versions, and nothing else."""
+    present = {item.name.removeprefix(folder) for item in store.client.objects(folder)}
+    with ThreadPoolExecutor(PARALLEL) as pool:
+        list(pool.map(lambda name: store.client.delete(folder + name), present - wanted.keys()))
+        # Also those that are there: an interrupted call may have copied other versions.
+        list(pool.map(lambda name: store.client.copy(wanted[name], folder + name), wanted))
+
+
+def utc(text: str) -> str:
+    """Return a moment in UTC. Raises `Failed`."""
     try:
         moment = datetime.fromisoformat(text)
     except ValueError:
         raise Failed(f'{text!r} is not a time. Write it as "2026-12-31 23:59:59", in UTC') from None
-    moment = moment.replace(tzinfo=moment.tzinfo or UTC).astimezone(UTC) + timedelta(seconds=seconds)
+    moment = moment.replace(tzinfo=moment.tzinfo or UTC).astimezone(UTC)
     return f"{moment:%Y-%m-%dT%H:%M:%SZ}"
 
 
@@ -357,16 +428,22 @@ def write(name: str, content: str) -> None:
 
 
 def warning(store: Store) -> str:
-    """Return what is wrong with the bucket's versions; empty if nothing is."""
+    """Return what is wrong with the bucket; empty if nothing is. Only the first host tells about its versions."""
     bucket = store.settings["bucket"]
     try:
-        if keeps_versions(store):
-            return ""
-    except subprocess.SubprocessError:
-        return f"WARNING: the bucket {bucket} can't be reached, or the key is wrong. Backups are not copied."
-    return (
-        f"WARNING: the bucket {bucket} keeps no versions of its objects. Whoever has the key of the platform can "
-        "delete the copy of the backups for good. Turn versioning on (docs/backups.md#copy-in-an-s3-store)."
+        check_owner(store)
+    except Foreign as error:
+        return f"WARNING: {error}"
+    except (StoreError, subprocess.SubprocessError) as error:
+        return f"WARNING: the bucket {bucket} can't be used: {error}. Backups are not copied."
+    if store.host != store.settings["hosts"][0]:
+        return ""
+    versions, notice = protection(store)
+    if versions is False:
+        notice = "it keeps no versions of its objects"
+    return notice and (
+        f"WARNING: backups are copied to the bucket {bucket}, but {notice}. Whoever has the key of the platform may "
+        "delete the copy for good. Next: docs/backups.md#prepare-the-bucket"
     )
 
 
@@ -378,7 +455,7 @@ def main() -> int:
     parser.add_argument("--replace", action="store_true")
     chosen = parser.parse_args()
     settings = json.loads(SETTINGS.read_text())
-    store = Store(settings)
+    store = Store(settings, patient=chosen.command != "versions")
     try:
         match chosen.command:
             case "copy":
@@ -389,7 +466,7 @@ def main() -> int:
                 print(warning(store), end="")
             case "list":
                 print(json.dumps({**read(), "now": time.time(), "bucket": settings["bucket"]}))
-    except (Failed, subprocess.SubprocessError) as error:
+    except (Failed, StoreError, subprocess.SubprocessError) as error:
         sys.stderr.write(f"{error}\n")
         return 1
     return 0

@@ -1,5 +1,5 @@
 ---
-- name: Install restic and rclone
+- name: Install restic
   tandem.platform.packages:
     names: "{{ __backup_copy_packages }}"
 

@@ -1,10 +1,11 @@
 ---
 __backup_copy_program: /usr/lib/tandem/backup_copy.py
+__backup_copy_client: /usr/lib/tandem/s3_client.py
 __backup_copy_folder: /etc/tandem/backup-copy
 __backup_copy_key: pgbackrest/cipher_pass
 __backup_copy_used: "{{ backup_copy_store is not none and backup_copy_store | length > 0 }}"
 
-__backup_copy_packages: "{{ ['ca-certificates', 'rclone', 'restic'] if __backup_copy_used else [] }}"
+__backup_copy_packages: "{{ ['ca-certificates', 'restic'] if __backup_copy_used else [] }}"
 __backup_copy_units:
   - name: tandem-backup-copy.timer
     state: "{{ 'started' if __backup_copy_used else 'stopped' }}"
@@ -17,6 +18,9 @@ __backup_copy_directories:
     mode: "0700"
     when: "{{ __backup_copy_used }}"
 __backup_copy_files:
+  - path: "{{ __backup_copy_client }}"
+    source: "{{ role_path }}/../../plugins/module_utils/s3_client.py"
+    when: "{{ __backup_copy_used }}"
   - path: "{{ __backup_copy_program }}"
     source: backup_copy.py
     when: "{{ __backup_copy_used }}"
@@ -37,5 +41,5 @@ __backup_copy_files:
 # The copies in the bucket stay.
 __backup_copy_absent: >-
   {{ [] if __backup_copy_used else
-     [__backup_copy_program, __backup_copy_folder, '/etc/systemd/system/tandem-backup-copy.service',
+     [__backup_copy_program, __backup_copy_client, __backup_copy_folder, '/etc/systemd/system/tandem-backup-copy.service',
       '/etc/systemd/system/tandem-backup-copy.timer'] }}

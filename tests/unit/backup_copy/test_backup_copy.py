@@ -5,59 +5,15 @@ import json
 import shutil
 import subprocess
 import time
-from pathlib import Path
 from subprocess import CompletedProcess
 
 import pytest
 
 from lab.world import s3
 from tests.support.s3_store import CA, on_loopback
-from tools import host_packages
+from tests.unit.backup_copy.host import BACK_UP, CLIENT, FILES, REPOSITORIES, RESTORE, SOURCE, Host
 
-SOURCE = Path(__file__).parents[3] / "roles" / "backup_copy" / "files" / "backup_copy.py"
-FILES = {
-    "pgbackrest/backup/tandem/backup.info": "precious backup",
-    "pgbackrest/archive/tandem/17-1/000000010000000000000001.zst": "precious segment",
-    "restic/msk1/config": "precious volume",
-    "restic/msk1/snapshots/abc": "1",
-    "tandem-secrets/secrets.vault": "$ANSIBLE_VAULT;1.1;AES256",
-}
-REPOSITORIES = {path: text for path, text in FILES.items() if "secrets" not in path}
-ETC = "/etc/tandem/backup-copy"
-PGBACKREST = """\
-[global]
-repo1-path=/var/lib/pgbackrest
-repo1-cipher-type=aes-256-cbc
-repo1-cipher-pass=secret
-repo1-bundle=y
-repo1-block=y
-start-fast=y
-log-level-file=off
-lock-path=/tmp/lock
-[tandem]
-pg1-path=/var/lib/postgresql/data
-pg1-socket-path=/tmp
-"""
-POSTGRES = """\
-export PGBACKREST_CONFIG=/run/pgbackrest.conf PGBACKREST_STANZA=tandem PGHOST=/tmp
-export PATH=/usr/lib/postgresql/17/bin:/usr/bin PGDATA=/var/lib/postgresql/data
-start() { pg_ctl -w -l /tmp/log -o "-c listen_addresses= -c unix_socket_directories=/tmp $1" start >&2; }
-"""
-BACK_UP = """\
-initdb -A trust --no-sync >&2
-start "-c archive_mode=on -c archive_command='pgbackrest archive-push %p'"
-pgbackrest stanza-create
-pgbackrest backup
-psql -qc 'create table answers as select 42' postgres
-pg_ctl stop >&2
-"""
-RESTORE = """\
-pgbackrest restore
-start
-until [ "$(psql -Atc 'select pg_is_in_recovery()' postgres)" = f ]; do sleep 0.2; done
-psql -Atc 'select * from answers' postgres
-pg_ctl -m immediate stop >&2
-"""
+OWNER = "shop/wit1/platform-id"
 
 
 @pytest.fixture(scope="module")
@@ -70,78 +26,17 @@ def address(tmp_path_factory):
 @pytest.fixture
 def store(address):
     """An empty bucket."""
-    found = address[0].RequestHandlerClass.store
-    found.objects.clear()
-    found.versions = True
-    return found
-
-
-class Host:
-    """A host with its programs in a sandbox. Only /var/lib and /var/cache are kept between calls."""
-
-    def __init__(self, folder, name, files, server, certificate):
-        self.library, self.cache, etc = (folder / name / part for part in ("lib", "cache", "etc"))
-        for path in (self.library, self.cache, etc):
-            path.mkdir(parents=True)
-        for path, text in files.items():
-            (self.library / path).parent.mkdir(parents=True, exist_ok=True)
-            (self.library / path).write_text(text)
-        settings = {
-            "host": name,
-            "hosts": ["wit1", "spb1"],
-            "endpoint": f"https://127.0.0.1:{server.server_address[1]}",
-            "bucket": "backups",
-            "folder": "shop",
-            "region": "us-east-1",
-            "access_key_id": s3.KEY_ID,
-            "secret_key": s3.SIGNING_KEY,
-            "ca": f"{ETC}/ca.pem",
-            "password": "it's",
-            "max_upload": 0,
-        }
-        (etc / "store.json").write_text(json.dumps(settings))
-        (etc / "ca.pem").write_text(certificate)
-        (etc / "pgbackrest.conf").write_text(PGBACKREST)
-        self.sandbox = ["bwrap", "--overlay-src", str(host_packages.ensure()), "--tmp-overlay", "/"]
-        self.sandbox += ["--dev", "/dev", "--proc", "/proc", "--perms", "1777", "--tmpfs", "/dev/shm"]
-        self.sandbox += ["--bind", str(self.library), "/var/lib", "--bind", str(self.cache), "/var/cache"]
-        self.sandbox += ["--ro-bind", str(etc), ETC, "--ro-bind", str(SOURCE), "/run/backup_copy.py"]
-        self.sandbox += ["--ro-bind", str(etc / "pgbackrest.conf"), "/run/pgbackrest.conf"]
-        self.sandbox += ["--cap-add", "ALL", "--die-with-parent", "--clearenv"]
-
-    def execute(self, *command, code=0):
-        done = subprocess.run(
-            [*self.sandbox, *command], capture_output=True, text=True, timeout=120, check=False
-        )
-        assert done.returncode == code, done.stdout + done.stderr
-        return done.stdout
-
-    def run(self, *arguments, code=0):
-        return self.execute("/usr/bin/python3", "-I", "/run/backup_copy.py", *arguments, code=code)
-
-    def postgres(self, script):
-        folders = "/var/lib/postgresql/data /var/lib/pgbackrest"
-        make = f"mkdir -pm 700 {folders}; chown postgres:postgres {folders}"
-        self.execute("/bin/sh", "-c", make)
-        user = ("--reuid=postgres", "--regid=postgres", "--clear-groups")
-        return self.execute("/usr/bin/setpriv", *user, "/bin/sh", "-ec", POSTGRES + script)
-
-    def files(self):
-        return {path: (self.library / path).read_text() for path in FILES if (self.library / path).exists()}
-
-    def state(self):
-        return json.loads(self.run("list"))
-
-    def check_is_due(self):
-        path = self.library / "tandem-backup-copy/state.json"
-        state = json.loads(path.read_text())
-        state["verified"]["at"] = 0
-        path.write_text(json.dumps(state))
+    handler = address[0].RequestHandlerClass
+    handler.store = s3.Store(handler.store.folder)
+    return handler.store
 
 
 @pytest.fixture
 def make_host(address, store, tmp_path):
-    return lambda name, files=(): Host(tmp_path, name, dict(files), *address)
+    def make(name, files=(), **changed):
+        return Host(tmp_path, name, dict(files), address[0].server_port, address[1], **changed)
+
+    return make
 
 
 def delete_all(store):
@@ -152,6 +47,7 @@ def delete_all(store):
 
 
 def test_backups_are_restored_after_everything_was_deleted(make_host, store):
+    store.refused = {"x-amz-acl": 501}
     host = make_host("wit1", FILES)
     host.run("copy")
     state = host.state()
@@ -171,6 +67,7 @@ def test_backups_are_restored_after_everything_was_deleted(make_host, store):
 
 
 def test_a_database_is_restored_on_an_empty_host_from_deleted_objects(make_host, store):
+    store.kms, store.page = True, 2
     host = make_host("wit1")
     host.postgres(BACK_UP)
     host.run("copy")
@@ -257,7 +154,68 @@ def test_a_bucket_without_versions_is_reported(make_host, store):
     assert "keeps no versions" in host.run("versions")
 
 
+def test_a_key_that_can_delete_versions_is_reported(make_host, store):
+    store.versions_can_be_deleted = True
+    assert "the key can delete old versions" in make_host("wit1", FILES).run("versions")
+    assert store.names() == []
+
+
+def test_a_wrong_key_is_reported(make_host):
+    told = make_host("wit1", FILES, secret_key="mistyped").run("versions")
+    assert "403 SignatureDoesNotMatch" in told and "Backups are not copied" in told
+
+
+def test_a_store_that_does_not_tell_about_versions_is_checked_once_a_day(make_host, store):
+    store.refused = {"versioning": 501}
+    host = make_host("wit1", FILES)
+    host.run("copy")
+    state = host.state()
+    assert state["verified"]["ok"] and state["versions"] is None and "501 NotImplemented" in state["notice"]
+    host.run("copy")
+    assert host.state()["verified"] == state["verified"]
+    assert len(store.objects["shop/wit1/secrets.vault"]) == 1
+    told = host.run("versions")
+    assert "501 NotImplemented" in told and "not copied" not in told
+
+
+def test_backups_are_copied_if_the_secret_store_is_refused(make_host, store):
+    store.refused = {"shop/wit1/secrets.vault": 403}
+    host = make_host("wit1", FILES)
+    assert "403 AccessDenied" in host.run("copy", code=1)
+    assert [name for name in store.names() if "/snapshots/" in name]
+    assert not host.state()["copied"]
+
+
+def assert_refused(host, store):
+    (host.library / "tandem-secrets/secrets.vault").write_text("of another platform")
+    before = {name: list(versions) for name, versions in store.objects.items()}
+    assert "backups/shop/wit1 belongs to another platform" in host.run("copy", code=1)
+    assert "belongs to another platform" in host.run("versions")
+    assert "belongs to another platform" in host.state()["refused"]
+    assert store.objects == before
+
+
+def test_a_folder_belongs_to_one_platform(make_host, store):
+    host = make_host("wit1", FILES).belongs_to("a" * 32)
+    host.run("copy")
+    # Like the copy of a released version. Only its password tells whose it is.
+    del store.objects[OWNER]
+    assert_refused(make_host("fresh", FILES, host="wit1", password="other").belongs_to("b" * 32), store)
+    host.run("copy")
+    assert store.find(OWNER).file.read_text().strip() == "a" * 32
+    # It has the same secrets: it can restore, and continue after the first one has given the folder up.
+    twin = make_host("twin", {"tandem-secrets/secrets.vault": ""}, host="wit1").belongs_to("c" * 32)
+    assert_refused(twin, store)
+    twin.run("fetch")
+    assert twin.files().items() >= REPOSITORIES.items()
+    store.delete(OWNER)
+    twin.run("copy")
+    assert not twin.state()["refused"]
+    assert_refused(host, store)
+
+
 def test_a_backup_that_ends_during_the_copy_is_not_copied_in_part(tmp_path, monkeypatch):
+    monkeypatch.syspath_prepend(CLIENT.parent)
     spec = importlib.util.spec_from_file_location("backup_copy", SOURCE)
     job = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(job)

@@ -149,7 +149,8 @@ def settings(server, tmp_path):
 
 
 @pytest.fixture
-def bucket(settings):
+def bucket(settings, objects):
+    objects.region = "eu-central-1"
     view = {**settings, "region": "eu-central-1", "folder": "lab", "hosts": ["spb1", "wit1"]}
     return Bucket(view, s3.SIGNING_KEY)
 
@@ -182,6 +183,16 @@ def test_an_earlier_state_of_the_bucket(ann, bob, copy, objects, bucket):
     assert bob.values() == before
 
 
+def test_a_copy_without_an_id_gets_that_of_its_folder(ann, bob, objects, bucket):
+    """Version 0.2.0 has saved it. With a new id, the platform could not continue its copy."""
+    key = ann.key
+    upload(objects, archive.encrypt(archive.pack(ann.values()), key).encode(), 1)
+    objects.put("lab/wit1/platform-id", f"{platform_of(ann)}\n".encode(), {})
+    objects.delete("lab/wit1/platform-id")
+    restore(bob.shared.store, bucket.copies(), key)
+    assert_same_platform(ann, bob)
+
+
 def test_a_key_that_may_not_list_versions(ann, bob, copy, objects, bucket):
     objects.mode = "no-versions"
     upload(objects, copy.read_bytes(), 0)
@@ -195,6 +206,7 @@ def test_messages_name_what_is_wrong_with_the_bucket(bucket):
         (bucket, "", "has no lab/spb1/secrets.vault or lab/wit1/secrets.vault"),
         (bucket, "yesterday", "'yesterday' is not a time"),
         (Bucket(bucket.settings, "mistyped"), "", "answers 403 SignatureDoesNotMatch"),
+        (Bucket({**bucket.settings, "region": "us-east-1"}, s3.SIGNING_KEY), "", "answers 400 .* region"),
         (Bucket({**bucket.settings, "ca": ""}, s3.SIGNING_KEY), "", "CERTIFICATE_VERIFY_FAILED"),
     ):
         with pytest.raises(SecretError, match=message):

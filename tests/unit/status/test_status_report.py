@@ -149,6 +149,10 @@ COPY = {
             "backups: the bucket shop keeps no versions (docs/backups.md#copy-in-an-s3-store)",
         ),
         (
+            change(("wit1", "backup_copy"), COPY | {"refused": "shop/lab/wit1 belongs to another platform"}),
+            "backups: shop/lab/wit1 belongs to another platform",
+        ),
+        (
             change(("wit1", "backups", "backups"), []),
             "backups: wit1 has none",
         ),
@@ -238,6 +242,13 @@ def test_each_problem_is_said(found, apply, problem):
     assert report.problems == [problem]
     assert report.lines[0].startswith("shop has 1 problem (")
     assert report.lines[-2:] == ["Problems:", f"- {problem}"]
+
+
+def test_a_bucket_that_may_not_protect_the_copy_is_no_problem(found):
+    found["wit1"]["backup_copy"] = COPY | {"versions": None, "notice": "it is not known"}
+    report = made(found)
+    assert report.problems == []
+    assert [line for line in report.lines if "copy in shop" in line and line.endswith("; it is not known")]
 
 
 def test_dead_hosts_are_a_problem_and_the_rest_is_told(found):
