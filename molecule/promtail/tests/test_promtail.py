@@ -6,12 +6,14 @@
 from __future__ import annotations
 
 import json
+from pathlib import Path
 from typing import Any
 
 import pytest
 
-from tests.support.scenario import said
+from tests.support.scenario import play, said
 
+CONVERGE = Path(__file__).resolve().parents[1] / "converge.yml"
 ADDRESS = "10.61.0.137"
 TLS = "/etc/tandem/tls"
 CURL = f"curl -sS --fail --max-time 10 --cacert {TLS}/ca.pem"
@@ -29,6 +31,14 @@ def test_each_instance_reads_its_logs_and_no_others(host: Any, site: str, port: 
 
 def test_only_clients_with_a_certificate_get_an_answer(host: Any) -> None:
     assert host.run(f"{CURL} https://{ADDRESS}:9080/").rc != 0
+
+
+def test_a_newer_build_stays_and_one_without_the_journal_is_reported(host: Any) -> None:
+    said(host, "echo '# the systemd journal is not compiled into this build' >>/usr/bin/promtail")
+    output = " ".join(play(CONVERGE, promtail_version="3.6.10").split())
+    said(host, "sed -i '$d' /usr/bin/promtail")
+    assert "WARNING: this build of Promtail can't read the journal" in output
+    assert said(host, "dpkg-query --show promtail").split() == ["promtail", "3.6.11"]
 
 
 def test_the_unit_of_the_package_is_masked(host: Any) -> None:

@@ -19,7 +19,10 @@ ROOT = Path(__file__).resolve().parents[3]
 RELEASED = sorted((Path(__file__).parent / "released").iterdir())
 
 # Items whose former behaviour was wrong, and why. Everything else in the released surface stays.
-CORRECTIONS = {"role exporters.exporters_node_collectors: the default": "an alert needs a further collector"}
+CORRECTIONS = {
+    "role exporters.exporters_node_collectors: the default": "an alert needs a further collector",
+    "role promtail.promtail_version: the default": "3.6.15 was never published",
+}
 
 
 def read(release, name):
