@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 """Stand-in for Grafana: reads settings, data sources and dashboards as Grafana does, and tells what it has read.
 
-It answers `/api/health` to everybody, and all else to the administrator only.
+It answers `/api/health` to everybody, and all else to the administrator only. With a data source in a file `broken.*`,
+it ends a second after it was ready.
 """
 
 from __future__ import annotations
@@ -15,6 +16,7 @@ import re
 import socket
 import ssl
 import sys
+import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
@@ -84,6 +86,8 @@ def main() -> None:
     server.socket = context.wrap_socket(server.socket, server_side=True)
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notify:
         notify.sendto(b"READY=1", os.environ["NOTIFY_SOCKET"])
+    if list((PROVISIONING / "datasources").glob("broken.*")):
+        threading.Timer(1, server.shutdown).start()
     server.serve_forever()
 
 

@@ -149,6 +149,15 @@ def test_dashboards_are_those_of_the_role_and_others_go(running: Any) -> None:
     assert told(running)["dashboards"].keys() == names
 
 
+def test_a_grafana_that_ends_after_its_start_fails_the_run(running: Any) -> None:
+    broken = "/etc/tandem/grafana/provisioning/datasources/broken.yml"
+    said(running, f"touch {broken} && systemctl restart {UNIT}")
+    code, output = scenario.attempt(SCENARIO / "converge.yml", "--limit", "m-grafana,localhost")
+    said(running, f"rm {broken}")
+    play("--limit", "m-grafana,localhost")
+    assert code != 0 and f"Grafana does not start. Next: journalctl -u {UNIT}" in output
+
+
 def test_it_is_sandboxed(running: Any) -> None:
     score = said(running, f"systemd-analyze security --no-pager {UNIT} | tail -1")
     assert float(score.split(":")[1].split()[0]) <= 2.0, score
