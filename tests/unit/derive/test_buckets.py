@@ -1,6 +1,7 @@
 """Buckets of S3 stores: what services and hosts get, and what is refused."""
 
 import pytest
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.environments import combined
 
 STORE = {"endpoint": "https://s3.example.org", "bucket": "shop-uploads", "access_key_id": "AKIA"}
 PATH = "services/platform_buckets/my_uploads_secret_key"
@@ -57,3 +58,13 @@ def test_an_unknown_bucket_of_a_part_is_refused(shop):
     shop.services["worker"]["bucket"] = "other"
     (problem,) = shop.problems
     assert problem.where == "services.worker.bucket"
+
+
+def test_node_gets_the_ca_of_the_store_as_documented(shop):
+    shop.platform["platform_buckets"]["my-uploads"] = STORE | {"ca": "/inventory/s3.pem"}
+    shop.files["/inventory/s3.pem"] = ""
+    shop.services["users"].setdefault("environment", {})["NODE_EXTRA_CA_CERTS"] = "${AWS_CA_BUNDLE}"
+    services = shop.platform_views["views"]["msk-app1"]["services"]
+    (users,) = (item for item in services if item["name"] == "users")
+    found = combined(users["environment"], {}, users["default_environment"], None)
+    assert found["NODE_EXTRA_CA_CERTS"] == "/etc/tandem/buckets/my-uploads.pem"
