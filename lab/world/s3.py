@@ -194,7 +194,7 @@ class Handler(BaseHTTPRequestHandler):
             return
         made = self.store.put(self.name, self.body, metadata)
         more = {"x-amz-version-id": made.id} if self.store.versions else {}
-        self._send(200, ETag=f'"{made.etag}"', **more)
+        self._send(200, b"", ETag=f'"{made.etag}"', **more)
 
     def do_DELETE(self) -> None:
         """Delete an object, or a version."""

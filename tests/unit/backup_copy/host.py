@@ -59,7 +59,7 @@ pg_ctl -m immediate stop >&2
 class Host:
     """A host with its programs in a sandbox. Only /var/lib and /var/cache are kept between calls."""
 
-    def __init__(self, folder, name, files, port, certificate, **changed):
+    def __init__(self, folder, name, files, port, certificate, /, **changed):
         self.library, self.cache, etc = (folder / name / part for part in ("lib", "cache", "etc"))
         for path in (self.library, self.cache, etc):
             path.mkdir(parents=True)

@@ -54,6 +54,7 @@ RESULTS = {
     "service_found": {"restarts": []},
     "__grafana_missing": {"missing": []},
     "__buckets_tested": {"rc": 0},
+    "__promtail_newer": {"rc": 1},
     "__postgres_limits": {"created": True, "max_connections": 100, "problem": ""},
     "postgres_settled": {"pending_restart": []},
     "__journal_upload_enabled": {"files": []},
