@@ -5,10 +5,12 @@
 from __future__ import annotations
 
 import os
+import subprocess
 from pathlib import Path
 
 from . import children
-from .git import NO_HOOKS
+from .boundary import REPOSITORIES
+from .git import NO_HOOKS, TIMEOUT_SECONDS
 
 REMOTE = "origin"
 
@@ -44,7 +46,37 @@ def folder_of(project: Path, branch: str, place: Path) -> Path:
     found = place / project.resolve().relative_to(Path(top).resolve())
     if not found.exists():
         raise BranchError(f"the branch has no {found.relative_to(place)}")
+    if (place / ".gitmodules").exists():
+        if said := _fetch_submodules(place, found.relative_to(place)):
+            raise BranchError(
+                f"git can't fetch its submodules: {said}\nNext: give this machine access to them on a git server, or "
+                "check out the branch with its submodules"
+            )
+        # The project may use those beside it, or not need them.
+        _fetch_submodules(place, Path())
     return found
+
+
+def _fetch_submodules(tree: Path, folder: Path) -> str:
+    """Check out the submodules in a folder of a worktree; return git's message if that fails.
+
+    They come only from servers: a branch must not name other repositories of this machine.
+    """
+    # `--init` would write the branch's URLs into the settings of the user's repository.
+    command = ["git", *NO_HOOKS, "-c", "submodule.active=.", "-C", str(tree), "submodule", "update"]
+    try:
+        done = children.run(
+            [*command, "--quiet", "--checkout", "--recursive", "--", f"./{folder}"],
+            env={**os.environ, "GIT_TERMINAL_PROMPT": "0", "GIT_ALLOW_PROTOCOL": ":".join(REPOSITORIES)},
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            timeout=TIMEOUT_SECONDS,
+            text=True,
+            errors="replace",
+        )
+    except subprocess.TimeoutExpired:
+        return f"it did not end within {TIMEOUT_SECONDS} s"
+    return str(done.stderr.strip()[-1000:] or "it failed") if done.returncode else ""
 
 
 def _commit(project: Path, branch: str) -> str | None:
