@@ -107,7 +107,8 @@ def logs(service: str, follow: bool, lines: int, **options: Any) -> None:
 @playbook_options
 def run_command(service: str, command: Sequence[str], terminal: bool, **options: Any) -> None:
     """Run a COMMAND of SERVICE once, with its environment, secrets and sandbox."""
-    variables: dict[str, Any] = {"service": service, "command": list(command)}
+    words = [{"__ansible_unsafe": word} for word in command]
+    variables: dict[str, Any] = {"service": service, "command": words}
     if not terminal:
         run("run", options, plays=False, **variables)
     with private_file() as file:

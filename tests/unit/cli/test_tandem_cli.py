@@ -37,7 +37,7 @@ POPEN = subprocess.Popen
         (
             ["run", "users", "users", "list", "-v"],
             "run",
-            {"service": "users", "command": ["users", "list", "-v"]},
+            {"service": "users", "command": [{"__ansible_unsafe": word} for word in ("users", "list", "-v")]},
         ),
         (["config", "catalog"], "config", {"view": "catalog"}),
         (["status"], "status", None),
