@@ -52,6 +52,7 @@
     original: "{{ databases[platform.services[service].database.name] }}"
     target: "{{ databases[platform.services[copy].database.name] }}"
     copy_roles: ["{{ target.owner }}", "{{ target.runtime }}"]
+    copy_secrets: "{{ copy_roles | map('regex_replace', '^', 'postgres/') | list }}"
     copy_source: {service: "{{ service }}", database: "{{ original.name }}", owner: "{{ original.owner }}", runtime: "{{ original.runtime }}"}
     copy_target: {service: "{{ copy }}", database: "{{ target.name }}", owner: "{{ target.owner }}", runtime: "{{ target.runtime }}"}
     folder: /var/lib/tandem-copy  # programs can't run in /run
@@ -68,7 +69,8 @@
         - name: Create a database that no service can reach
           tandem.platform.postgres_databases:
             databases: ["{{ target | combine({'name': 'tandem_copy', 'init': []}) }}"]
-            passwords: "{{ dict(copy_roles | zip(query('tandem.platform.secret', *(copy_roles | map('regex_replace', '^', 'postgres/'))))) }}"
+            passwords: "{{ dict(copy_roles | zip(query('tandem.platform.secret', *copy_secrets))) }}"
+            temporary_passwords: "{{ dict(copy_roles | zip(query('tandem.platform.secret', *copy_secrets, valid='temporary'))) }}"
           when: not ansible_check_mode
 
         - name: Create a folder for the hook

@@ -20,7 +20,7 @@ module: postgres_copy
 short_description: Copy the database of a service into that of its copy
 description:
   - Runs on every data node and changes only the primary. Both services can run meanwhile.
-  - C(prepare) checks the space, and removes what an interrupted run has left. Then
+  - C(prepare) checks the space and that all rows can be read, and removes what an interrupted run has left. Then
     M(tandem.platform.postgres_databases) creates the database C(tandem_copy), to which no service can connect.
   - C(copy) fills it, runs the hook there, and puts it in the place of the copy's database. If the hook fails, the data
     is removed, and the copy keeps its present database.
@@ -75,13 +75,15 @@ def run(parameters: dict[str, Any], check_mode: bool) -> dict[str, Any]:
     if not host.ask(host.local_dsn(port), WRITABLE_SQL)[0][0]:
         return {"changed": False, "writable": False}
     work = copying.Copying(copying.side(parameters["source"]), copying.side(parameters["target"]), port)
+    lacking = []
     if parameters["step"] == "prepare":
+        work.require_readable()
         work.require_space(Path(host.HOME))
         if not check_mode:
             work.clear()
     elif not check_mode:
-        work.run(parameters["hook"])
-    return {"changed": parameters["step"] == "copy", "writable": True}
+        lacking = work.run(parameters["hook"])
+    return {"changed": parameters["step"] == "copy", "writable": True, "lacking": lacking}
 
 
 def main() -> None:
@@ -97,7 +99,10 @@ def main() -> None:
         supports_check_mode=True,
     )
     try:
-        module.exit_json(**run(module.params, module.check_mode))
+        result = run(module.params, module.check_mode)
+        for what in result.pop("lacking", ()):
+            module.warn(f"The copy lacks {what}")
+        module.exit_json(**result)
     except (copying.CopyError, host.HostError, OSError) as error:
         module.fail_json(msg=str(error))
 

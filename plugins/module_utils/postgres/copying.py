@@ -12,11 +12,13 @@ from __future__ import annotations
 import shutil
 import subprocess
 from collections.abc import Mapping
+from contextlib import closing
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.tandem.platform.plugins.module_utils.postgres import host
+from ansible_collections.tandem.platform.plugins.module_utils.postgres import databases, host
 from ansible_collections.tandem.platform.plugins.module_utils.postgres.databases import name, text
 
 # The nodes accept only the user postgres of the host for it (role postgres, node_hba.conf.j2).
@@ -28,21 +30,61 @@ STATEMENT_MS = 600_000
 PSQL = [str(host.BINARIES / "psql"), "-X", "-q", "--single-transaction"]
 PSQL += ["-v", "ON_ERROR_STOP=1", "-v", "VERBOSITY=terse"]
 
-# What a service may do outside of the schema public. There, default privileges apply.
+# For the next two queries, the objects of a service: not those of Postgres, of the platform and of extensions.
+OBJECTS = """
+with members as (select classid, objid from pg_depend where deptype = 'e'),
+schemas as (
+  select oid, nspname from pg_namespace where nspname !~ '^pg_' and nspname not in ('information_schema', 'tandem')),
+relations as (
+  select oid, case relkind when 'S' then 'sequence' else 'table' end as kind from pg_class
+   where relnamespace in (select oid from schemas) and relkind in ('r', 'p', 'v', 'm', 'f', 'S')
+     and (tableoid, oid) not in (select * from members)),
+routines as (
+  select oid from pg_proc
+   where pronamespace in (select oid from schemas) and (tableoid, oid) not in (select * from members))"""
+# What default privileges have given while the dump was loaded.
+REVOKES_SQL = """
+select format('revoke all on %%s %%s from %%I', kind, oid::regclass, %(new)s) from relations
+union all
+select format('revoke all on routine %%s from %%I', oid::regprocedure, %(new)s) from routines"""
+# What the original's service may do.
 GRANTS_SQL = """
-select format('grant %%s on schema %%I to %%s', privilege_type, nspname, %(new)s)
-  from pg_namespace, aclexplode(nspacl) where grantee = %(role)s::regrole
-   and nspname not in ('public', 'tandem')
+select format('grant %%s on schema %%I to %%I', what, nspname, %(new)s)
+  from schemas, unnest(array['usage', 'create']) what
+ where has_schema_privilege(%(role)s, oid, what) and oid not in (
+   select objid from members where classid = 'pg_namespace'::regclass)
 union all
-select format('grant %%s on %%s %%I.%%I to %%s', privilege_type,
-              case relkind when 'S' then 'sequence' else 'table' end, nspname, relname, %(new)s)
-  from pg_class join pg_namespace on pg_namespace.oid = relnamespace, aclexplode(relacl)
- where grantee = %(role)s::regrole and nspname not in ('public', 'tandem')
-   and relkind in ('r', 'p', 'v', 'm', 'f', 'S')
+select format('grant %%s on sequence %%s to %%I', what, oid::regclass, %(new)s)
+  from relations, unnest(array['usage', 'select', 'update']) what
+ where case kind when 'sequence' then has_sequence_privilege(%(role)s, oid, what) end
 union all
-select format('grant execute on routine %%s to %%s', pg_proc.oid::regprocedure, %(new)s)
-  from pg_proc join pg_namespace on pg_namespace.oid = pronamespace, aclexplode(proacl)
- where grantee = %(role)s::regrole and nspname not in ('public', 'tandem')"""
+select format('grant %%s on table %%s to %%I', privilege_type, oid::regclass, %(new)s)
+  from relations, aclexplode(acldefault('r', %(owner)s::regrole))
+ where kind = 'table' and has_table_privilege(%(role)s, oid, privilege_type)
+union all
+select format('grant %%s (%%I) on table %%s to %%I', privilege_type, attname, oid::regclass, %(new)s)
+  from relations join pg_attribute on attrelid = oid and not attisdropped, aclexplode(attacl)
+ where has_column_privilege(%(role)s, oid, attnum, privilege_type)
+union all
+select format('grant execute on routine %%s to %%I', oid::regprocedure, %(new)s)
+  from routines where has_function_privilege(%(role)s, oid, 'execute')
+union all
+select format('alter default privileges in schema %%I grant %%s on %%s to %%I', nspname, privilege_type,
+              case defaclobjtype when 'r' then 'tables' when 'S' then 'sequences' when 'f' then 'functions'
+              else 'types' end, %(new)s)
+  from pg_default_acl join schemas on schemas.oid = defaclnamespace, aclexplode(defaclacl)
+ where defaclrole = %(owner)s::regrole and pg_get_userbyid(grantee) = %(role)s"""
+POLICIES_SQL = """
+select policyname::text, format('%%I.%%I', schemaname, tablename), roles::text[] from pg_policies
+ where roles::text[] && %s"""
+FORCED_SQL = """
+select oid::regclass::text from pg_class where relrowsecurity and relforcerowsecurity order by 1"""
+# With whether the owner of a database can create them.
+EXTENSIONS_SQL = """
+select extname::text, coalesce(trusted or not superuser, false)
+  from pg_extension left join pg_available_extensions e on e.name = extname
+  left join pg_available_extension_versions v on v.name = extname and v.version = default_version order by 1"""
+VIEWS_SQL = "select oid::regclass::text from pg_class where relkind = 'm' and relispopulated order by oid"
 SCRIPTS_SQL = "select name, sha256 from tandem.init_scripts"
 # The copy's init command must not run again.
 RENAME_SQL = """
@@ -97,20 +139,37 @@ class Copying:
         if missing > 0:
             raise CopyError(f"{folder} needs {missing >> 20} MiB more of free space")
 
-    def run(self, hook: str) -> None:
+    def require_readable(self) -> None:
+        """Check that the owner of the original can read all rows. Raises `CopyError`."""
+        with closing(self.open(self.source.database)) as connection:
+            forced = [table for (table,) in host.query(connection, FORCED_SQL)]
+        if forced:
+            raise CopyError(
+                f"{', '.join(forced)} has `force row level security`, so neither the copy nor the hook would see all "
+                "rows. Next: `alter table … no force row level security`. The policies then still apply to the "
+                "service, but not to its migrations"
+            )
+
+    def run(self, hook: str) -> list[str]:
         """Copy the data into the prepared database, run the hook there, and put it in place.
 
-        `hook`: the path of a program or of an SQL file, or empty. If anything fails, no copy of the data stays. Raises
-        `CopyError` and `host.HostError`.
+        `hook`: the path of a program or of an SQL file, or empty. If anything fails, no copy of the data stays. Returns
+        what the copy lacks, in words. Raises `CopyError` and `host.HostError`.
         """
         try:
-            self._load()
+            self.require_readable()
+            excluded, lacking = self._extensions()
+            self._load(excluded)
+            self._give_rights()
             self._note()
             if hook:
                 self._replace_values(Path(hook))
+                self._refresh()
+            lacking += self._copy_settings()
             self._put_in_place()
         finally:
             self.clear()
+        return lacking
 
     def variables(self, database: str, user: str) -> dict[str, str]:
         """Return the environment of a program that connects to a database with the rights of a role."""
@@ -124,11 +183,24 @@ class Copying:
             "PGDATABASE": database,
         }
 
-    def _load(self) -> None:
+    def _extensions(self) -> tuple[list[str], list[str]]:
+        """Return the extensions that the dump must not create, and words for those of them that the copy lacks."""
+        with closing(self.open(self.source.database)) as reading, closing(self.open(TEMPORARY)) as writing:
+            wanted, present = (dict(host.query(one, EXTENSIONS_SQL)) for one in (reading, writing))
+        lacking = [
+            extension for extension, trusted in wanted.items() if not trusted and extension not in present
+        ]
+        words = [
+            f"the extension {extension}, which needs a superuser (database.extensions)"
+            for extension in lacking
+        ]
+        return [*present, *lacking], words
+
+    def _load(self, excluded: list[str]) -> None:
         source, target = self.source, self.target
         dump = ["pg_dump", "--no-owner", "--no-privileges", "--no-publications", "--no-subscriptions"]
-        # The extensions are there already; only a superuser could create some.
-        dump += ["--no-tablespaces", "--exclude-schema=tandem", "--exclude-extension=*"]
+        dump += ["--no-tablespaces", "--exclude-schema=tandem"]
+        dump += [f"--exclude-extension={name(extension)}" for extension in excluded]
         with subprocess.Popen(
             [host.BINARIES / dump[0], *dump[1:]],
             env=self.variables(source.database, source.owner),
@@ -153,15 +225,72 @@ class Copying:
         if reading.returncode or loaded.returncode:
             raise CopyError(f"{source.database} can't be copied:\n{host.tail(said + loaded.stderr)}")
 
-    def _note(self) -> None:
-        """Give the copy's role its rights, and remember what need not run again."""
+    def _give_rights(self) -> None:
+        """Let the copy's roles do what those of the original may, also by policies."""
         source, target = self.source, self.target
-        reading = self.open(source.database, source.owner)
-        grants = host.query(reading, GRANTS_SQL, {"role": name(source.runtime), "new": name(target.runtime)})
-        reading.close()
+        given = {"role": source.runtime, "owner": name(source.owner), "new": target.runtime}
+        roles = {source.runtime: target.runtime, source.owner: target.owner}
+        with closing(self.open(source.database, source.owner)) as reading:
+            grants = host.query(reading, OBJECTS + GRANTS_SQL, given)
+        with closing(self.open(TEMPORARY, target.owner)) as writing:
+            statements = [
+                statement for (statement,) in (*host.query(writing, OBJECTS + REVOKES_SQL, given), *grants)
+            ]
+            for policy, table, named in host.query(writing, POLICIES_SQL, (list(roles),)):
+                listed = ", ".join(name(roles.get(role, role)) for role in named)
+                statements.append(f"alter policy {name(policy)} on {table} to {listed}")
+            for statement in statements:
+                _execute(writing, statement)
+
+    def _refresh(self) -> None:
+        """Compute materialized views and statistics again: they have the values from before the hook."""
+        with closing(host.connect(host.local_dsn(self.port, TEMPORARY, self.target.owner), 0)) as connection:
+            left = [view for (view,) in host.query(connection, VIEWS_SQL)]
+            for view in left:
+                _execute(connection, f"refresh materialized view {view} with no data")
+            # A view that reads an empty one, also through a function, fails until that is filled.
+            while left:
+                errors = {}
+                for view in left:
+                    try:
+                        _execute(connection, f"refresh materialized view {view}")
+                    except host.HostError as error:
+                        errors[view] = error
+                if len(errors) == len(left):
+                    raise CopyError(
+                        f"{left[0]} can't be refreshed after the hook. No copy of the data stays:\n{errors[left[0]]}"
+                    )
+                left = list(errors)
+            _execute(connection, "analyze")
+
+    def _copy_settings(self) -> list[str]:
+        """Give the new database the settings of the original and its roles; return words for those left out.
+
+        Those that applications define, with a dot in the name, can be addresses and keys.
+        """
+        source, target = self.source, self.target
+        roles = {"": "", source.owner: target.owner, source.runtime: target.runtime}
+        lacking = set()
+        with closing(self.open()) as connection:
+            ask = partial(host.query, connection)
+            pairs = list(roles.items())
+            if ask("select 1 from pg_roles where rolname = %s", (target.runtime + databases.TEMPORARY,)):
+                pairs.append((source.runtime, target.runtime + databases.TEMPORARY))
+            for old, new in pairs:
+                # Those for one database come last, and so take precedence.
+                for (database, setting), value in sorted(databases.settings(ask, old).items()):
+                    if database != source.database and (database or not old):
+                        continue
+                    if "." in setting:
+                        lacking.add(f"the setting {setting}, which can be an address or a key")
+                    else:
+                        _execute(connection, databases.setting_statement(new, TEMPORARY, setting, value))
+        return sorted(lacking)
+
+    def _note(self) -> None:
+        """Remember what need not run again."""
+        source, target = self.source, self.target
         writing = self.open(TEMPORARY, target.owner)
-        for (grant,) in grants:
-            host.query(writing, grant)
         host.query(writing, RENAME_SQL.format(new=text(target.service), old=text(source.service)))
         writing.close()
         reading, writing = self.open(source.database), self.open(TEMPORARY)
@@ -217,6 +346,10 @@ class Copying:
             raise
         finally:
             connection.close()
+
+
+def _execute(connection: Any, statement: str) -> None:
+    host.query(connection, statement.replace("%", "%%"))
 
 
 def side(given: Mapping[str, str]) -> Side:

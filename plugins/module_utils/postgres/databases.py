@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import hashlib
+import re
 import shlex
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
@@ -86,7 +87,44 @@ def temporary_steps(ask: Ask, role: str, password: str, connections: int) -> lis
     if not rows or not rows[0][0]:
         acts = (f"grant {name(role)} to {name(login)}", f"alter role {name(login)} set role to {text(role)}")
         steps.append(Step(f"role {login} acts as {role}", acts))
+    # Postgres applies only the settings of the role that logs in.
+    wanted, present = settings(ask, role), settings(ask, login)
+    changes = [
+        setting_statement(login, database, setting, wanted.get((database, setting)))
+        for database, setting in sorted({*wanted, *present})
+        if wanted.get((database, setting)) != present.get((database, setting))
+    ]
+    if changes:
+        steps.append(Step(f"settings of role {login}", tuple(changes)))
     return steps
+
+
+SETTINGS_SQL = """
+select coalesce(datname::text, ''), unnest(setconfig)
+from pg_db_role_setting left join pg_database d on d.oid = setdatabase left join pg_roles r on r.oid = setrole
+where coalesce(rolname::text, '') = %s"""
+# Postgres stores their items as identifiers. As one string, they would be one item.
+LISTS = ("local_preload_libraries", "search_path", "session_preload_libraries", "temp_tablespaces")
+
+
+def settings(ask: Ask, role: str) -> dict[tuple[str, str], str]:
+    """Return the settings of a role by database and name, except `role`. An empty role or database stands for all."""
+    rows = ((database, *line.split("=", 1)) for database, line in ask(SETTINGS_SQL, (role,)))
+    return {(database, setting): value for database, setting, value in rows if setting != "role"}
+
+
+def setting_statement(role: str, database: str, setting: str, value: str | None) -> str:
+    """Return the statement that stores a value of `settings`; None removes it."""
+    whose = (
+        f"alter role {name(role) if role else 'all'}{f' in database {name(database)}' if database else ''}"
+    )
+    if value is None:
+        return f"{whose} reset {name(setting)}"
+    items = [value]
+    if setting in LISTS:
+        found = re.findall(r'"((?:[^"]|"")*)"|([^,\s]+)', value)
+        items = [quoted.replace('""', '"') or bare.lower() for quoted, bare in found] or [""]
+    return f"{whose} set {name(setting)} to {', '.join(map(text, items))}"
 
 
 def cluster_steps(ask: Ask) -> list[Step]:

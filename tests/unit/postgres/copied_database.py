@@ -41,6 +41,29 @@ create table tandem_releases.migrated (service text, release text);
 create table tandem_releases.initialised (service text primary key);
 insert into tandem_releases.initialised values ('shop');
 """
+# What migrations do beside tables.
+MIGRATED = """
+create extension unaccent;
+create extension citext;
+create table notes (title citext, hidden text);
+insert into notes values ('One', 'x');
+alter table notes enable row level security;
+create policy "100% own" on notes to shop using (true);
+revoke all on notes from shop;
+grant select, update (title) on notes to shop;
+create function wipe() returns void language sql as 'delete from notes';
+revoke execute on function wipe from shop;
+alter default privileges in schema audit grant select on tables to shop;
+create materialized view z_emails as select email from customers;
+create function emails() returns setof text language sql as 'select email from public.z_emails';
+create materialized view a_emails as select emails() as email with no data;
+create materialized view m_emails as select email from z_emails;
+alter database shop set search_path = "$user", public, "A, b";
+alter role shop_owner set lock_timeout = '7s';
+"""
+SETTINGS = """
+select coalesce(rolname::text, ''), unnest(setconfig) from pg_db_role_setting left join pg_roles on oid = setrole
+ where setdatabase = (select oid from pg_database where datname = 'shop_staging') order by 1, 2"""
 REPLACE = "update customers set email = 'person' || id || '@test';"
 
 
@@ -48,7 +71,7 @@ def sql(statement, database="postgres", user="postgres"):
     return host.ask(host.local_dsn(5432, database, user), statement)
 
 
-def databases(wanted):
+def databases(wanted, **options):
     """Create a database as each deployment does."""
     given = {
         "databases": [wanted],
@@ -57,7 +80,9 @@ def databases(wanted):
         "passwords": {role: "secret" for role in (wanted["owner"], wanted["runtime"])},
         "scripts": {"first.sql": "create table once (id int);"},
     }
-    Databases(SimpleNamespace(params=given, check_mode=False, warn=print)).have_all()
+    task = Databases(SimpleNamespace(params=given | options, check_mode=False, warn=print))
+    task.have_all()
+    return task.changes
 
 
 def wanted(side, **changes):
@@ -151,6 +176,59 @@ def main():
     assert sql(people, "shop_staging", "shop_staging_owner") == [(0, 0)]
     assert busy.closed or "terminat" in failure(busy)
     assert names() == ["postgres", "shop", "shop_staging"]
+
+    subprocess.run(script, input=MIGRATED, text=True, check=True)
+    sql("alter role shop set statement_timeout = '5s'")
+    sql("alter database shop set app.token = 'live'")
+    sql("create extension pg_buffercache schema public", "shop")
+    assert copy("hook.sql", REPLACE) == ""
+    check_what_migrations_did()
+    sql("alter table public.notes force row level security", "shop", "shop_owner")
+    assert "public.notes has `force row level security`" in copy()
+    check_settings_during_a_rotation()
+
+
+def check_what_migrations_did():
+    def ask(query):
+        return sql(query, "shop_staging", "shop_staging_owner")
+
+    assert ask("select public.unaccent('é')") == [("e",)]
+    for view in ("z_emails", "m_emails"):
+        assert ask(f"select count(*) from public.{view} where email like 'person%%'") == [(1000,)]
+    assert ask("select matviewname::text from pg_matviews where not ispopulated") == [("a_emails",)]
+    assert sql("set role shop_staging; select count(*) from public.notes", "shop_staging") == [(1,)]
+    ask("create table audit.later ()")
+    for right, given in {
+        "table_privilege('shop_staging', 'public.notes', 'delete')": False,
+        "column_privilege('shop_staging', 'public.notes', 'title', 'update')": True,
+        "column_privilege('shop_staging', 'public.notes', 'hidden', 'update')": False,
+        "function_privilege('shop_staging', 'public.wipe()', 'execute')": False,
+        "function_privilege('shop_staging', 'public.emails()', 'execute')": True,
+        "function_privilege('shop_staging', 'public.unaccent(text)', 'execute')": True,
+        "sequence_privilege('shop_staging', 'public.customers_id_seq', 'usage')": True,
+        "table_privilege('shop_staging', 'audit.later', 'select')": True,
+    }.items():
+        assert ask(f"select has_{right}") == [(given,)], right
+    assert sql(SETTINGS) == [
+        ("", 'search_path="$user", public, "A, b"'),
+        ("shop_staging", "statement_timeout=5s"),
+        ("shop_staging_owner", "lock_timeout=7s"),
+    ], sql(SETTINGS)
+
+
+def check_settings_during_a_rotation():
+    def settings(role):
+        query = (
+            "select setdatabase, unnest(setconfig) from pg_db_role_setting where setrole = '\"{}\"'::regrole"
+        )
+        return set(sql(query.format(role)))
+
+    sql("alter role shop in database shop set search_path = audit, public")
+    for change in ("set work_mem = '9MB'", "reset work_mem"):
+        sql(f"alter role shop {change}")
+        assert databases(wanted(SIDES["shop"]), temporary_passwords={"shop": "next"})
+        assert settings("shop.next") == settings("shop") | {(0, "role=shop")}
+        assert databases(wanted(SIDES["shop"]), temporary_passwords={"shop": "next"}) == []
 
 
 def failure(connection):

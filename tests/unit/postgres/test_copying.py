@@ -4,6 +4,7 @@ import subprocess
 from pathlib import Path
 
 import ansible
+import yaml
 
 from tools import host_packages
 
@@ -40,3 +41,9 @@ def test_a_database_is_copied_and_personal_values_are_replaced():
     done = subprocess.run(command, capture_output=True, text=True, timeout=400, check=False)
     print(done.stdout, done.stderr)
     assert done.returncode == 0
+
+
+def test_a_copy_keeps_the_role_with_which_its_service_logs_in_during_a_rotation():
+    tasks = yaml.safe_load((ROOT / "playbooks/copy.yml").read_text())[-1]["tasks"][0]["block"]
+    (options,) = filter(None, (task.get("tandem.platform.postgres_databases") for task in tasks))
+    assert "valid='temporary'" in options["temporary_passwords"]
