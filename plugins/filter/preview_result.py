@@ -47,8 +47,12 @@ def preview_result(previews: Mapping[str, Any], names: Sequence[str]) -> str:
     lines = [f"{found['url']}  until {end}"]
     if found["unset"]:
         lines.append(
-            f"It lacks variables that can lead to other systems: {', '.join(found['unset'])}. To set them: "
+            f"It lacks variables that are not known to be harmless: {', '.join(found['unset'])}. To set them: "
             "platform_previews.environment"
+        )
+    if found["left_out"]:
+        lines.append(
+            f"It lacks parts whose commands can lead to other systems: {', '.join(found['left_out'])}"
         )
     return "\n".join(lines)
 

@@ -69,7 +69,8 @@ def main() -> None:
         required_if=[("state", "loaded", ["rules"])],
         supports_check_mode=True,
     )
-    state, wanted = module.params["state"], firewall.numbered(module.params["rules"] or "")
+    state = module.params["state"]
+    wanted = firewall.with_resolvers(firewall.numbered(module.params["rules"] or ""))
     unconfirmed, rules = False, wanted
     try:
         if module.params["former"]:

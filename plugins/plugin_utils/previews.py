@@ -12,6 +12,7 @@ from .derive import Derivation, Inputs
 from .model.catalog import SHARED_PREFIX
 from .model.copies import Copied, NotPossible
 from .model.merge import merged
+from .model.pools import accepted
 from .model.previews import (
     NoPreview,
     Original,
@@ -24,6 +25,7 @@ from .model.previews import (
     name_of,
 )
 from .model.schema import read
+from .problems import Problem
 
 SETTING = "platform_previews"
 Derive = Callable[[Inputs], Derivation]
@@ -42,8 +44,51 @@ def derive_all(
     if settings is None or not chosen:
         return _shown(derive(inputs), {}, settings, apps)
     found, problem = _with(inputs, chosen, settings, apps, derive)
-    if not problem:
-        return found
+    if problem:
+        found, chosen = _fitting(inputs, chosen, settings, apps, derive)
+    existing = [one for one in chosen if one.name not in apps or one.version != one.first_version]
+    if found.platform and existing != chosen:
+        before, _ = _with(inputs, existing, settings, apps, derive)
+        if problems := _restarts(before.platform or found.platform, found.platform):
+            return Derivation(None, problems, found.warnings)
+    _notify(
+        found,
+        [
+            f"The preview of {as_text(one.branch)} may have mail servers, keys and schedulers of {one.service}. "
+            "Next: remove it with tandem preview BRANCH --remove, and deploy it again"
+            for one in chosen
+            if not one.is_isolated
+        ],
+    )
+    return found
+
+
+def _restarts(before: Mapping[str, Any], after: Mapping[str, Any]) -> list[Problem]:
+    """Return a problem if Postgres would have to restart for the connections of a new preview."""
+    needed, limit = (
+        after["postgres"]["connections"]["needed"],
+        accepted(before["postgres"]["connections"]["needed"]),
+    )
+    if needed <= limit or "max_connections" in after["postgres"]["parameters"]:
+        return []
+    what = f"with this preview, Postgres needs {needed} connections; for more than {limit}, it would restart"
+    fix = (
+        f"remove another preview, or set platform_postgres.parameters.max_connections to {accepted(needed)} or more, "
+        "and run tandem deploy"
+    )
+    return [Problem(SETTING, what, fix)]
+
+
+def _notify(derivation: Derivation, notices: list[str]) -> None:
+    if derivation.platform:
+        for key in ("warnings", "notices"):
+            derivation.platform[key] = [*derivation.platform[key], *notices]
+
+
+def _fitting(
+    inputs: Inputs, chosen: list[Preview], settings: Previews, apps: Mapping[str, str], derive: Derive
+) -> tuple[Derivation, list[Preview]]:
+    """Return the derivation with those previews that fit the catalog, and these previews."""
     fitting: list[Preview] = []
     found = _shown(derive(inputs), {}, settings, apps)
     notices = []
@@ -53,13 +98,11 @@ def derive_all(
             found = one
             fitting.append(preview)
         elif preview.name in apps:
-            return one
+            return one, fitting
         else:
             notices.append(f"The preview of {as_text(preview.branch)} is left out: {problem}")
-    if found.platform:
-        for key in ("warnings", "notices"):
-            found.platform[key] = [*found.platform[key], *notices]
-    return found
+    _notify(found, notices)
+    return found, fitting
 
 
 def _with(
@@ -77,7 +120,9 @@ def _with(
         try:
             made[preview] = entries(preview, original, settings, apps.get(preview.name))
         except NotPossible as error:
-            return Derivation(None, [], []), str(error)
+            what, _, fix = str(error).partition(". Next: ")
+            refusal = Problem(f"services.{preview.service}", what, fix or "preview another service")
+            return Derivation(None, [refusal], []), str(error)
     added = {name: entry for found in made.values() for name, entry in found.entries.items()}
     derivation = derive(replace(inputs, services={**(inputs.services or {}), **added}))
     problem = derivation.problems[0].what if derivation.problems else ""
@@ -113,6 +158,7 @@ def _shown(
                 "by": preview.by,
                 "entries": list(found.entries),
                 "unset": sorted({variable for variables in found.unset.values() for variable in variables}),
+                "left_out": list(found.commands),
             }
             for preview, found in previews.items()
         ],
@@ -163,6 +209,8 @@ def service_of(
             for name, service in catalog.items()
             if service["routes"] and not service["part_of"] and named in ("", name)
         ]
+    if len(found) == 1 and not present and platform["services"][found[0]]["image"]:
+        raise NoPreview(f"{found[0]} is a container image, which has no previews. Next: use tandem copy")
     if len(found) == 1:
         return found[0]
     if not found and present:

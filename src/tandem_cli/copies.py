@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import ipaddress
 import os
 import re
 import sys
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -69,6 +70,16 @@ class Inventory:
         names = self.variables.get("platform_public_names")
         return [name for name in names if isinstance(name, str)] if isinstance(names, list) else []
 
+    def operators(self) -> list[str]:
+        """Return the networks of the operators; none if they are an expression, or everyone."""
+        firewall = self.variables.get("platform_firewall")
+        given = firewall.get("operators") if isinstance(firewall, dict) else None
+        try:
+            networks = [ipaddress.ip_network(str(text)) for text in given] if isinstance(given, list) else []
+        except ValueError:
+            return []
+        return [str(network) for network in networks if network.prefixlen]
+
     def env_variables(self, files: Any) -> dict[str, None]:
         """Return the names of the variables in env files. Their values can be secret: they come into no other file."""
         project = str(self.variables.get("platform_project_dir") or "")
@@ -118,8 +129,25 @@ def next_port(entries: Mapping[str, Any]) -> int:
     return highest // catalog.PORT_STEP * catalog.PORT_STEP + catalog.PORT_STEP
 
 
-def make_copy(inventory: Inventory, service: str, suffix: str, hostname: str | None) -> tuple[str, list[str]]:
-    """Return the new entries as YAML, and the variables that need a value."""
+def restrict(entries: Mapping[str, dict[str, Any]], given: Sequence[str], operators: Sequence[str]) -> None:
+    """Let only the given networks reach a copy. Default, if it has a database for real data: the operators."""
+    routed = [entry for entry in entries.values() if entry.get("routes")]
+    if not routed or not (given or any(entry.get("database") is not None for entry in entries.values())):
+        return
+    kept = next((entry["allow_from"] for entry in routed if entry.get("allow_from") is not None), operators)
+    for entry in routed:
+        entry["allow_from"] = list(given or kept)
+        entry.pop("ingress", None)  # only NGINX applies it
+    who = ", ".join(given or kept)
+    click.echo(
+        f"{f'Only {who} can' if who else 'Nobody can'} open it. Write the networks of its users into allow_from."
+    )
+
+
+def make_copy(
+    inventory: Inventory, service: str, suffix: str, hostname: str | None, allow_from: Sequence[str]
+) -> tuple[str, list[str]]:
+    """Return the new entries as YAML, and the variables and commands that need a value."""
     copies = collection_module("model.copies")
     entries = inventory.entries()
     members = [
@@ -161,8 +189,49 @@ def make_copy(inventory: Inventory, service: str, suffix: str, hostname: str | N
         click.echo(f"The copy has no {name}, which {why}.")
     for name in sorted(called - calls.keys() - set(copies.family(service, entries))):
         click.echo(f"It does not reach {name}. To copy it, too: tandem copy {name} {suffix}")
+    restrict(found.entries, allow_from, inventory.operators())
     texts = [entry_text(name, entry, found.unset.get(name, ())) for name, entry in found.entries.items()]
-    return "".join(texts), sorted({variable for variables in found.unset.values() for variable in variables})
+    variables = sorted({variable for names in found.unset.values() for variable in names})
+    return "".join(texts), variables + [
+        f"{name}.{key}" for name, keys in found.commands.items() for key in keys
+    ]
+
+
+def check_present(
+    name: str, entry: Mapping[str, Any], service: str, data: bool, allow_from: Sequence[str]
+) -> None:
+    """Refuse all for an entry that the catalog has already, except new data for a copy of the service."""
+    if not data:
+        raise click.ClickException(f"{name} is in the catalog already. To replace its data, use --data.")
+    if entry.get("copy_of") != service:
+        raise click.ClickException(f"{name} is no copy of {service}: its entry lacks `copy_of: {service}`.")
+    if allow_from:
+        raise click.ClickException(f"{name} is in the catalog already. Next: write allow_from there")
+
+
+def has_terminal() -> bool:
+    """Return whether a person can answer questions."""
+    return sys.stdin.isatty()
+
+
+def confirm_replacement(name: str, entry: Mapping[str, Any], yes: bool) -> None:
+    """Ask before the database of a copy is replaced. Pipelines are asked only if it looks like the real service."""
+    if entry.get("routes") and entry.get("allow_from") is None:
+        click.echo(
+            f"{name} is public. To keep strangers from its data, add allow_from, and deploy it.", err=True
+        )
+    has_public_names = entry.get("routes") and not entry.get("hostnames")
+    if not yes and (has_public_names or has_terminal()):
+        which = ", which has the platform's public names" if has_public_names else ""
+        click.confirm(f"Replace all data of {name}{which}?", abort=True)
+
+
+def networks(_context: click.Context, _option: click.Parameter, given: Sequence[str]) -> list[str]:
+    """Return the values of an option as networks."""
+    try:
+        return [str(ipaddress.ip_network(text)) for text in given]
+    except ValueError as error:
+        raise click.BadParameter(f"no address or network, such as 192.0.2.0/24: {error}") from None
 
 
 def hook_of(given: str | None, yes: bool) -> str | None:
@@ -179,6 +248,13 @@ def hook_of(given: str | None, yes: bool) -> str | None:
 @click.argument("service")
 @click.argument("suffix")
 @click.option("--hostname", metavar="NAME", help="Its host name.  [default: SUFFIX before that of SERVICE]")
+@click.option(
+    "--allow-from",
+    metavar="NETWORK",
+    multiple=True,
+    callback=networks,
+    help="Who can open a new copy.  [default: with a database, the operators]",
+)
 @click.option("--data", is_flag=True, help="Copy the database, too; again, if the copy exists.")
 @click.option(
     "--hook",
@@ -189,7 +265,14 @@ def hook_of(given: str | None, yes: bool) -> str | None:
 @click.option("-y", "--yes", is_flag=True, help="Do not ask.")
 @playbook_options
 def copy(
-    service: str, suffix: str, hostname: str | None, data: bool, hook: str | None, yes: bool, **options: Any
+    service: str,
+    suffix: str,
+    hostname: str | None,
+    allow_from: list[str],
+    data: bool,
+    hook: str | None,
+    yes: bool,
+    **options: Any,
 ) -> None:
     """Add a copy of SERVICE to the catalog: SERVICE-SUFFIX, with an own release, database, secrets and host name.
 
@@ -204,12 +287,10 @@ def copy(
     inventory = Inventory.read(sources(options["inventory"]))
     name = collection_module("model.copies").short_name(service, suffix)
     present, unset = inventory.entries().get(name), list[str]()
-    if present and not data:
-        raise click.ClickException(f"{name} is in the catalog already. To replace its data, use --data.")
-    if present and present.get("copy_of") != service:
-        raise click.ClickException(f"{name} is no copy of {service}: its entry lacks `copy_of: {service}`.")
-    if not present:
-        text, unset = make_copy(inventory, service, suffix, hostname)
+    if present:
+        check_present(name, present, service, data, allow_from)
+    else:
+        text, unset = make_copy(inventory, service, suffix, hostname, allow_from)
         if options["check"]:
             click.echo(text)
             return
@@ -228,6 +309,8 @@ def copy(
         )
         sys.exit(code)
     path = hook_of(hook, yes)
+    if present:
+        confirm_replacement(name, present, yes or options["check"])
     code = execute("copy", options, service=service, copy=name, hook=path and {"__ansible_unsafe": path})
     if not code:
         click.echo(f"{name} has the data of {service}. Next: tandem deploy")

@@ -22,6 +22,7 @@ pytestmark = pytest.mark.full
 NAME = "notes.tandem.test"
 CART, OTHER = "feature/Корзина-{{x}}", "fix/$(id)"
 REPLACE = "update note set text = 'Note ' || id;"
+CONNECT = "import socket; socket.create_connection(('127.0.0.1', 6200))"  # the original
 CATALOG = "group_vars/all/services.yml"
 
 
@@ -50,6 +51,7 @@ class Controller:
             [Path(sys.executable).with_name("tandem"), *words, "-i", "inventory"],
             cwd=self.folder,
             env={**os.environ, "ANSIBLE_CONFIG": f"{ROOT}/ansible.cfg"},
+            stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
@@ -115,7 +117,13 @@ def test_a_copy_has_the_data_without_personal_values(lab, team, ask):
     assert ask(NAME, *body)[0] == 201
     hook = ann.folder / "replace.sql"
     hook.write_text(REPLACE)
-    ann.tandem("copy", "notes", "staging", "--data", "--hook", str(hook))
+    ann.tandem("copy", "notes", "staging", "--data", "--hook", str(hook), "--allow-from", "192.0.2.9")
+    ann.tandem("deploy")
+    assert ask(f"staging.{NAME}")[0] == 403
+    assert "ConnectionRefusedError" in ann.tandem("run", "notes-staging", "python", "-c", CONNECT, code=2)
+    assert "{{ 6 * 7 }}" in ann.tandem("run", "notes-staging", "python", "-c", "print('{{ 6 * 7 }}')")
+    file = ann.folder / "inventory" / CATALOG
+    file.write_text(file.read_text().replace("192.0.2.9/32", "0.0.0.0/0"))
     ann.tandem("deploy")
     assert ask(f"staging.{NAME}") == (200, ["Note 1"])
     assert ask(NAME) == (200, ["Anna, +7 900 000-00-00"])

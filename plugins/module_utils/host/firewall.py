@@ -7,6 +7,7 @@ Rules that block SSH would otherwise need a visit to the host.
 
 from __future__ import annotations
 
+import ipaddress
 import json
 import os
 import pwd
@@ -80,6 +81,8 @@ def ssh_port(process: int | None = None) -> int | None:
 def accepts(rules: str, port: int) -> bool:
     """Return whether a rule accepts connections to a TCP port, from anywhere."""
     incoming = rules.partition("\tchain svc-")[0]
+    if "hook output" in rules and "hook input" not in rules:
+        return True
     ranges = re.findall(r"tcp dport (\d+)(?:-(\d+))? accept", incoming)
     return any(int(first) <= port <= int(last or first) for first, last in ranges)
 
@@ -103,6 +106,18 @@ def numbered(rules: str) -> str:
         return found[0]
 
     return re.sub(r'"(svc-[a-z0-9-]+)" :', number, rules)
+
+
+def with_resolvers(rules: str, file: Path = Path("/etc/resolv.conf")) -> str:
+    """Return the rules with the host's name servers in their sets, if they have such sets."""
+    if "set resolvers_ipv4" not in rules or not file.exists():
+        return rules
+    lines = [rules]
+    for text in sorted(set(re.findall(r"(?m)^nameserver\s+([^\s%]+)", file.read_text(errors="replace")))):
+        with suppress(ValueError):
+            address = ipaddress.ip_address(text)
+            lines.append(f"add element {' '.join(TABLE)} resolvers_ipv{address.version} {{ {address} }}")
+    return "\n".join([*lines, ""])
 
 
 def with_former(rules: str) -> str:

@@ -58,17 +58,20 @@ def nginx_view(host: Host, model: Model) -> dict[str, Any] | None:
         "certificate": "edge",
         "locations": locations(public),
         "files": files(public),
+        **_copies(public, model.catalog),
         "virtual_hosts": [
             {
                 "name": hostname,
                 "locations": locations(own),
                 "files": files(own),
                 **_certificate(hostname, model),
+                **_copies(own, model.catalog),
+                **_allowed(own),
             }
             for hostname, own in services.items()
         ]
         + [
-            {"name": hostname, "locations": _redirected(service, model)}
+            {"name": hostname, "locations": _redirected(service, model), **_copies({}, model.catalog)}
             for service in model.catalog.services.values()
             if service.ingress == "nginx"
             for hostname in service.redirect_from
@@ -95,6 +98,19 @@ def _certificate(hostname: str | None, model: Model) -> dict[str, str]:
     """Return whose certificate a name has, if it is that of another one: all previews share one."""
     wildcard = preview_wildcard(model.platform)
     return {"certificate": wildcard} if hostname and covers(wildcard, hostname) else {}
+
+
+def _copies(services: Mapping[str, Service], catalog: Catalog) -> dict[str, list[str]]:
+    """Return the copies and previews whose static files a host name with these services does not serve, if any."""
+    own = {catalog.service_of(name) for name in services}
+    others = [name for name, service in catalog.services.items() if service.copy_of and name not in own]
+    return {"hidden_static": others} if others else {}
+
+
+def _allowed(services: Mapping[str, Service]) -> dict[str, list[str]]:
+    """Return the networks that reach a host name with these services, if not all do."""
+    given = [service.allow_from for service in services.values() if service.allow_from is not None]
+    return {"allow_from": sorted(set(given[0]))} if given else {}
 
 
 def _redirected(service: Service, model: Model) -> list[dict[str, Any]]:

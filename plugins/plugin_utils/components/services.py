@@ -10,6 +10,7 @@ from typing import Any
 from ..component import Component, Model, on, target
 from ..model.autoscaling import autoscale_view
 from ..model.catalog_values import BACKED_UP
+from ..model.copy_rules import is_isolated
 from ..model.image_rules import image_view
 from ..model.interfaces import interface
 from ..model.inventory import Host
@@ -101,6 +102,7 @@ def _view(name: str, host: Host, local: list[str], model: Model) -> dict[str, An
         "depends_on": [needed for needed in service.depends_on if needed in local],
         "database": database,
         **image_view(service),
+        **({"isolated": True} if is_isolated(name, catalog) else {}),
     }
 
 

@@ -12,19 +12,23 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from .copied_environment import copied_variables
+from .celery_commands import celery_scheduler
+from .copied_commands import copied_command
+from .copied_environment import Own, copied_value, copied_variables
+from .earlier_previews import earlier_value
 from .names import PART_NAME_LENGTH, RELAY_SUFFIX, SERVICE_NAME_LENGTH
 from .parts import declared_parents
 from .service_names import PLATFORM_COMPONENTS, url_name
+from .site_rules import is_site
 
 Entries = Mapping[str, Any]
 
 # Each key of an entry is in one of these, so that somebody decides what a new one means for copies.
 KEPT = frozenset(
     {
-        *("app", "broker", "cache", "command", "entrypoint", "health", "hosts", "image", "ingress", "jit"),
+        *("app", "broker", "cache", "health", "hosts", "image", "ingress", "jit"),
         *("build", "limits", "logging", "node", "package", "python", "same_user", "static_files", "uploads"),
-        *("files", "working_dir"),
+        *("allow_from", "files", "working_dir"),
         *("manager", "packages", "requests", "restart", "routes", "run_on", "static", "strip_prefix"),
         *("threads", "valkey", "writable", "wsgi"),
     }
@@ -32,11 +36,14 @@ KEPT = frozenset(
 CHANGED = frozenset(
     {
         "calls",
+        "command",
         "copy_of",
         "database",
         "depends_on",
+        "entrypoint",
         "environment",
         "hostnames",
+        "isolated",
         "part_of",
         "port",
         "secrets",
@@ -61,7 +68,8 @@ class Target:
 
     `name`: of the service; `hostname`; `port`: the first one, its processes get one each; `folder`: returns the place
     of a writable folder of the original; `calls`: the copies that take the place of called services, with their ports;
-    `public_names`: at which users reach the original.
+    `public_names`: at which users reach the original; `isolated`: false only for previews that exist without it, which
+    also keep their variables, commands and schedulers.
     """
 
     name: str
@@ -70,15 +78,20 @@ class Target:
     folder: Callable[[str], str]
     calls: Mapping[str, tuple[str, int]] = field(default_factory=dict)
     public_names: Sequence[str] = ()
+    isolated: bool = True
 
 
 @dataclass
 class Copied:
-    """The entries of a copy, and what the original has beside: processes with the reason, and variables by entry."""
+    """The entries of a copy, and what the original has beside: processes with the reason, and variables by entry.
+
+    `commands`: by entry, the keys of commands that have null in the place of a word.
+    """
 
     entries: dict[str, dict[str, Any]] = field(default_factory=dict)
     without: dict[str, str] = field(default_factory=dict)
     unset: dict[str, list[str]] = field(default_factory=dict)
+    commands: dict[str, list[str]] = field(default_factory=dict)
 
 
 def short_name(original: str, suffix: str) -> str:
@@ -100,18 +113,24 @@ def copied(name: str, entries: Entries, target: Target) -> Copied:
         raise NotPossible(f"{name} is a part of {entry['part_of']}. Next: copy {entry['part_of']}")
     found = Copied()
     members = family(name, entries)
-    found.without = {member: why for member in members if (why := _reason(member, entries[member]))}
+    found.without = {
+        member: why for member in members if (why := acts_alone(member, entries[member], target.isolated))
+    }
     if name in found.without:
         raise NotPossible(f"{name} {found.without[name]}, and a copy does nothing by itself")
-    names: dict[str, str] = {}
-    for member in members:
-        if member not in found.without:
-            names[member] = _name(member, name, target.name, set(names.values()))
-    own = {member: (new, target.port + number) for number, (member, new) in enumerate(names.items())}
+    own = _own([member for member in members if member not in found.without], target)
+    ports = {
+        first: port
+        for member, (_, port) in own.items()
+        if isinstance(first := entries[member].get("port"), int)
+    }
+    places = Own(target.hostname, target.public_names, ports)
     made: list[str] = []
-    for member, (new, port) in own.items():
-        entry, secrets, unset = _entry(member, entries[member], own, target, port)
+    for member, (new, _) in own.items():
+        entry, secrets, unset = _entry(member, entries[member], own, target, places)
         found.entries[new] = entry
+        if target.isolated and (keys := _change_commands(entry, places)):
+            found.commands[new] = keys
         if member == name:
             made = secrets
         elif secrets or "secrets" in entry:
@@ -123,7 +142,15 @@ def copied(name: str, entries: Entries, target: Target) -> Copied:
     return found
 
 
-def _reason(name: str, entry: Mapping[str, Any]) -> str:
+def _own(members: Sequence[str], target: Target) -> dict[str, tuple[str, int]]:
+    """Return the name and port in the copy for a service, which is the first member, and its parts."""
+    names: dict[str, str] = {}
+    for member in members:
+        names[member] = _name(member, members[0], target.name, set(names.values()))
+    return {member: (new, target.port + number) for number, (member, new) in enumerate(names.items())}
+
+
+def acts_alone(name: str, entry: Mapping[str, Any], isolated: bool = True) -> str:
     """Return why a copy lacks a process of the original; empty if it has it."""
     if entry.get("schedule") is not None:
         return "is a timer"
@@ -131,7 +158,24 @@ def _reason(name: str, entry: Mapping[str, Any]) -> str:
         return "consumes events"
     if entry.get("part_of") is not None and name == f"{entry['part_of']}{RELAY_SUFFIX}":
         return "sends events"
+    command = entry.get("command")
+    if isolated and isinstance(command, list) and celery_scheduler([str(word) for word in command]) == "beat":
+        return "is a scheduler"
+    if isolated and entry.get("run_on") == "one_host":
+        return "may run only once"
     return ""
+
+
+def _change_commands(entry: dict[str, Any], places: Own) -> list[str]:
+    """Change the commands of an entry of the copy, and return the keys of those that lack a word."""
+    lacking = []
+    for path in ("command", "entrypoint", "database.migrate", "database.init_command"):
+        parent, _, key = path.rpartition(".")
+        keys = entry.get(parent) if parent else entry
+        if keys and isinstance(keys.get(key), list):
+            keys[key] = copied_command(keys[key], places)
+            lacking += [path] if None in keys[key] else []
+    return lacking
 
 
 def _name(member: str, original: str, new: str, taken: set[str]) -> str:
@@ -145,13 +189,16 @@ def _name(member: str, original: str, new: str, taken: set[str]) -> str:
 
 
 def _entry(
-    member: str, entry: Mapping[str, Any], own: Mapping[str, tuple[str, int]], target: Target, port: int
+    member: str, entry: Mapping[str, Any], own: Mapping[str, tuple[str, int]], target: Target, places: Own
 ) -> tuple[dict[str, Any], list[str], list[str]]:
     """Return one entry of the copy, the secrets made for its variables, and the variables that need another value."""
-    result = {key: value for key, value in entry.items() if key in KEPT}
-    result |= {"part_of": target.name} if "part_of" in entry else {"copy_of": member}
+    result = {key: value for key, value in entry.items() if key in {*KEPT, "command", "entrypoint"}}
+    if "part_of" in entry:
+        result["part_of"] = target.name
+    elif not is_site(entry):
+        result |= {"copy_of": member, "isolated": target.isolated}
     if entry.get("port") is not None:
-        result["port"] = port
+        result["port"] = own[member][1]
         if entry.get("command") is None:
             # The default follows from the name.
             result.setdefault("wsgi", f"{member.replace('-', '_')}.wsgi:app")
@@ -162,7 +209,7 @@ def _entry(
         known = {name: name for name in PLATFORM_COMPONENTS} | {name: new for name, (new, _) in own.items()}
         result["depends_on"] = [known[needed] for needed in entry["depends_on"] if needed in known]
     environment, secrets, unset = copied_variables(
-        entry.get("environment"), target.hostname, target.public_names
+        entry.get("environment"), places, copied_value if target.isolated else earlier_value
     )
     if "calls" in entry:
         result["calls"], urls = _calls(entry["calls"] or (), {**target.calls, **own})

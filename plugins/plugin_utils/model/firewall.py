@@ -44,7 +44,10 @@ class Allow(Strict):
 class Firewall(Strict):
     """Rules for incoming connections. All that no rule allows is dropped."""
 
-    enabled: Annotated[bool, Field(description="`false` removes the rules from all hosts.")] = True
+    enabled: Annotated[
+        bool,
+        Field(description="`false` removes the rules from all hosts, except those for copies and previews."),
+    ] = True
     operators: Annotated[
         Networks,
         Field(

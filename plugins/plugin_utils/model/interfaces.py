@@ -17,7 +17,7 @@ OWN_KEYS = frozenset(
     | {"build", "files", "node", "package", "python", "same_user", "working_dir"}
 )
 # Keys that services of earlier releases did not have: without a value they change nothing.
-LATER_KEYS = frozenset({"connects", "networks", "static_files", "uploads"})
+LATER_KEYS = frozenset({"allow_from", "connects", "isolated", "networks", "static_files", "uploads"})
 
 
 def interface(service: Service) -> str:
@@ -30,4 +30,5 @@ def interface(service: Service) -> str:
     # The firewall has rules for each Unix user, and the edges know the folders of uploads.
     others += "build" * bool(service.build and service.build.network) + "user" * has_same_user(service)
     others += "".join(service.volumes if service.uploads else ())
+    others += "nobody" * (service.allow_from == [])
     return hashlib.sha256(others.encode()).hexdigest()[:12]

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from ...module_utils.postgres.limits import FEWEST_CONNECTIONS, STEP
 from ..problems import Report
 from .catalog import Catalog
 from .inventory import Inventory
@@ -91,6 +92,11 @@ def demand(catalog: Catalog, inventory: Inventory) -> Demand:
     }
     always = ("superuser", "migrations", "monitoring")
     return Demand(pools, {name: item for name, item in reserves.items() if item[0] or name in always})
+
+
+def accepted(needed: int) -> int:
+    """Return the lowest `max_connections` that the nodes have chosen, if so many connections are deployed."""
+    return max(FEWEST_CONNECTIONS, -(-needed // STEP) * STEP)
 
 
 def check_pools(catalog: Catalog, inventory: Inventory, platform: Platform, report: Report) -> None:

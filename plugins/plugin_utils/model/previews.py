@@ -17,7 +17,7 @@ from typing import Annotated, Any
 from pydantic import AfterValidator, Field
 
 from .catalog_values import Environment
-from .copies import Copied, Target, copied, family
+from .copies import Copied, NotPossible, Target, copied, family
 from .names import WILDCARD, is_dns_name
 from .networks import INTERNET, Connects
 from .schema import Strict, wrong
@@ -76,7 +76,8 @@ class Preview:
     """A preview as the hosts record it.
 
     `service`: the original; `label`: the first part of the host name; `port`: the first one; `expires`: in seconds of
-    time.time(); `version`: the highest one counts; `removed`: before that; `cleaned`: nothing of it is left.
+    time.time(); `version`: the highest one counts; `removed`: before that; `cleaned`: nothing of it is left;
+    `first_version`: with which it was created, 0 if Tandem did not isolate previews then.
     """
 
     name: str
@@ -89,6 +90,12 @@ class Preview:
     version: int = 1
     removed: bool = False
     cleaned: bool = False
+    first_version: int = 0
+
+    @property
+    def is_isolated(self) -> bool:
+        """Whether it has only what is known to be harmless."""
+        return self.first_version > 0
 
     def ended(self, now: float) -> bool:
         """Return whether it must not run any more."""
@@ -165,7 +172,7 @@ def added(
     if port is None:
         raise NoPreview(f"there are {len(others)} previews already. Next: remove some")
     version = present.version + 1 if present else 1
-    return Preview(name, service, branch, label, port, expires, by, version)
+    return Preview(name, service, branch, label, port, expires, by, version, first_version=version)
 
 
 def hostname(preview: Preview, settings: Previews) -> str:
@@ -200,14 +207,28 @@ def entries(preview: Preview, original: Original, settings: Previews, app: str |
         folder=preview.folder,
         calls=calls,
         public_names=(*own, *original.public_names),
+        isolated=preview.is_isolated,
     )
     found = copied(preview.service, original.entries, target)
+    if found.entries[preview.name].get("app") is None:
+        raise NotPossible(f"{preview.service} has no `app`, and container images have no previews")
+    if preview.name in found.commands:
+        raise NotPossible(
+            f"{' and '.join(found.commands[preview.name])} of {preview.service} can lead to another system, or open "
+            "it. Next: move addresses and credentials into variables"
+        )
+    for name in found.commands:
+        del found.entries[name]
+        found.unset.pop(name, None)
     for name, entry in found.entries.items():
         entry.pop("ingress", None)  # the wildcard leads to one address
+        for key in entry.keys() & {"calls", "depends_on"}:
+            entry[key] = [other for other in entry[key] if other not in found.commands]
         if name == preview.name:
             entry["app"] = app or entry["app"]
+        if name == preview.name and not entry.get("static"):
             entry["environment"] = {**entry.get("environment", {}), **settings.environment}
-            if settings.connects and not entry.get("static"):
+            if settings.connects:
                 entry["connects"] = list(settings.connects)
         if isinstance(entry.get("build"), Mapping) and INTERNET not in settings.connects:
             entry["build"] = {**entry["build"], "network": False}

@@ -47,7 +47,7 @@ from .release_values import (
     not_of_compose,
 )
 from .requests import Requests
-from .schema import Strict, wrong
+from .schema import NetworkText, Strict, wrong
 
 PYTHON = Target.python  # Debian 13's
 DEFAULT_THREADS = 8
@@ -342,6 +342,13 @@ class Service(Strict):
             description="The service whose data `tandem copy --data` puts here; see [Staging](staging.md)."
         ),
     ] = None
+    isolated: Annotated[
+        bool,
+        Field(
+            description="`true`: it and its parts are [isolated](firewall.md#copies-and-previews), whatever "
+            "`platform_firewall` says. `tandem copy` writes it."
+        ),
+    ] = False
     bucket: Annotated[
         str | None,
         Field(description="A bucket of `platform_buckets` for files; see [Buckets](buckets.md)."),
@@ -433,6 +440,14 @@ class Service(Strict):
             "names](#host-names).",
         ),
     ]
+    allow_from: Annotated[
+        list[NetworkText] | None,
+        Field(
+            description="The networks from which users reach its `hostnames`, as in `[192.0.2.0/24]`; `[]` is nobody. "
+            "Others get status 403, for all paths of these names. Not with `ingress: haproxy`.",
+            json_schema_extra={"x-default": "everyone"},
+        ),
+    ] = None
     redirect_from: Annotated[
         list[DnsName],
         Field(

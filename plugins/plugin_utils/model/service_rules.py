@@ -12,6 +12,7 @@ from ..problems import Report, did_you_mean, listing, shown
 from . import database_references
 from .catalog import Catalog
 from .catalog_values import HIGHEST_PORT
+from .copy_rules import check_allow_from, check_copies
 from .file_rules import check_file_paths, check_volumes
 from .inventory import Inventory
 from .secret_references import referenced
@@ -46,6 +47,8 @@ def check_services(catalog: Catalog, inventory: Inventory, reserved: Reserved, r
     check_ingress(catalog, inventory, report)
     check_links(catalog, report)
     check_environment(catalog, report)
+    check_allow_from(catalog, report)
+    check_copies(catalog, report)
 
 
 def check_names(catalog: Catalog, reserved: Collection[str], report: Report) -> None:

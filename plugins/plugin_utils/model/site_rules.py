@@ -15,7 +15,7 @@ from ..releases.sites import START
 from .project_files import ProjectFiles
 from .service import Service, source_kind
 
-OF_SITES = frozenset({"app", "hostnames", "ingress", "redirect_from", "routes", "static"})
+OF_SITES = frozenset({"allow_from", "app", "hostnames", "ingress", "redirect_from", "routes", "static"})
 FIXES = {
     "hosts": "remove it: the edges serve the site",
     "environment": "write them into the file .env of the project, which its build reads",

@@ -16,6 +16,7 @@ from typing import Any
 from ..component import Component, Listener, Model
 from ..components.postgres import LOCAL_PORT, LOCAL_READ_PORT
 from ..components.vip import virtual_addresses
+from ..model.copy_rules import is_isolated
 from ..model.inventory import Host
 from ..model.leases import takes_platform_lease
 from ..model.networks import INTERNET, LOOPBACK, METADATA, PRIVATE, Network, destination, is_metadata, parsed
@@ -87,6 +88,12 @@ def isolation_view(host: Host, model: Model) -> dict[str, Any]:
         f"{address}" for other in model.inventory.hosts.values() for address in _addresses(other, model)
     ]
     guarded = parsed([*METADATA, *LOOPBACK, *platform])
+    isolated = {
+        user
+        for name, service in model.catalog.services.items()
+        if is_isolated(name, model.catalog)
+        for user in (unix_user(name, service), build_user(name))
+    }
     return {
         "enforced": model.platform.firewall.isolation,
         "guarded": _by_version(guarded),
@@ -96,6 +103,7 @@ def isolation_view(host: Host, model: Model) -> dict[str, Any]:
         "services": [
             {
                 "user": user,
+                "isolated": user in isolated,
                 "rules": [{"to": one.name, **rule.view()} for one in allowed for rule in one.rules],
             }
             for user, allowed in _by_user(host, targets, model).items()

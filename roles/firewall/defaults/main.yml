@@ -1,5 +1,5 @@
 ---
-# false removes the rules, so that the host accepts all connections.
+# false removes the rules, so that the host accepts all connections. Those for isolated services stay.
 firewall_enabled: true
 # What services may connect to; without it, everything.
 firewall_isolation: {}

@@ -47,7 +47,7 @@ argument_specs:
       firewall_enabled:
         type: bool
         default: true
-        description: C(false) removes the rules, so that the host accepts all connections.
+        description: C(false) removes the rules, so that the host accepts all connections. Those for isolated services stay.
       firewall_isolation:
         type: dict
         default: {}

@@ -3,13 +3,13 @@
 - name: Create the services' users
   tandem.platform.accounts:
     users: "{{ firewall_isolation.services | map(attribute='user') }}"
-  when: firewall_enabled and firewall_isolation.services | default([]) | length > 0
+  when: __firewall_has_rules and firewall_isolation.services | default([]) | length > 0
 
 - name: Load the rules
   tandem.platform.firewall:
-    rules: "{{ lookup('ansible.builtin.template', 'firewall.nft.j2') if firewall_enabled else omit }}"
+    rules: "{{ lookup('ansible.builtin.template', 'firewall.nft.j2') if __firewall_has_rules else omit }}"
     former: "{{ firewall_former }}"
-    state: "{{ 'loaded' if firewall_enabled else 'absent' }}"
+    state: "{{ 'loaded' if __firewall_has_rules else 'absent' }}"
   register: firewall_load
 
 - name: Confirm the rules over a new connection
@@ -20,5 +20,5 @@
   tandem.platform.units:
     units:
       - name: tandem-firewall.service
-        enabled: "{{ firewall_enabled }}"
-        state: "{{ 'started' if firewall_enabled else 'stopped' }}"
+        enabled: "{{ __firewall_has_rules }}"
+        state: "{{ 'started' if __firewall_has_rules else 'stopped' }}"

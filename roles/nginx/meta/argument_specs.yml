@@ -145,6 +145,11 @@ argument_specs:
               volume:
                 description: The volume that has this folder. Below it, links are not followed.
                 type: str
+          hidden_static: &hidden_static
+            description: Services whose files below C(/static/) are not served at these names.
+            type: list
+            elements: str
+            default: []
           uploads:
             description: The folders with uploads, for M(tandem.platform.upload_folders).
             type: list
@@ -165,6 +170,11 @@ argument_specs:
                 type: str
                 required: true
               files: *files
+              hidden_static: *hidden_static
+              allow_from:
+                description: The networks of users that reach this name. Default is everyone.
+                type: list
+                elements: str
               certificate:
                 description: The wildcard whose certificate from a public CA it uses. Default is its own.
                 type: str

@@ -6,10 +6,12 @@ __nginx_maintenance_file: /etc/nginx/tandem/maintenance
 __nginx_servers: >-
   {%- set servers = [] -%}
   {%- for names in nginx_site.public_names | batch(1 if nginx_acme else nginx_site.public_names | length) -%}
-  {%- set _ = servers.append({'names': names, 'locations': nginx_site.locations, 'files': nginx_site.files | default([])}) -%}
+  {%- set _ = servers.append({'names': names, 'locations': nginx_site.locations, 'files': nginx_site.files | default([]),
+                              'hidden_static': nginx_site.hidden_static | default([])}) -%}
   {%- endfor -%}
   {%- for host in nginx_site.virtual_hosts | default([]) -%}
   {%- set _ = servers.append({'names': [host.name], 'locations': host.locations, 'files': host.files | default([]),
+                              'hidden_static': host.hidden_static | default([]), 'allow_from': host.allow_from | default(none),
                               'certificate': host.certificate | default(host.name)}) -%}
   {%- endfor -%}
   {{ servers }}

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from tandem_cli import copies
 from tests.unit.cli.conftest import Playbook
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -62,6 +63,8 @@ def test_an_entry_is_added_and_all_other_lines_stay(run, inventory):
         "app": "../shop",
         "hosts": "app",
         "copy_of": "shop",
+        "isolated": True,
+        "allow_from": [],
         "port": 5100,
         "wsgi": "shop.wsgi:app",
         "routes": ["/"],
@@ -70,13 +73,70 @@ def test_an_entry_is_added_and_all_other_lines_stay(run, inventory):
         "secrets": ["api_token"],
         "environment": {
             "API_TOKEN": "${secret:api_token}",
-            "GREETING": "Grüße",
+            "GREETING": None,
             "ERP": None,
             "SMTP": None,
             "KEY": None,
         },
     }
-    assert "Next: write the values of ERP, KEY, SMTP there" in done.output
+    assert "Next: write the values of ERP, GREETING, KEY, SMTP there" in done.output
+
+
+def test_a_copy_has_neither_mail_server_nor_keys_nor_scheduler_of_production(run, inventory):
+    variables = {
+        "SMTP_HOST": "192.0.2.25",
+        "SMTP_PASSWORD": 48151623,
+        "MAIL_URL": "${SMTP_URL:-smtp://shop:hunter@mail.example.org}",
+        "SENDGRID_KEY": "SG.first.second",
+    }
+    shop = {"app": "shop", "hosts": "app", "port": 5000, "routes": ["/"], "environment": variables}
+    beat = {"part_of": "shop", "command": ["celery", "-A", "shop", "beat"], "run_on": "one_host"}
+    worker = {"part_of": "shop", "command": ["celery", "-b", "amqp://shop:hunter@mq", "worker"]}
+    inventory.write_text(yaml.safe_dump({"services": {"shop": shop, "beat": beat, "worker": worker}}))
+    done = run("copy", "shop", "staging")
+    entries = yaml.safe_load(inventory.read_text())["services"]
+    added = {name: entry for name, entry in entries.items() if "staging" in name}
+    assert [text for text in ("192.0.2.25", "48151623", "hunter", "SG.", "beat") if text in str(added)] == []
+    assert list(added) == ["shop-staging", "shop-staging-worker"] and added["shop-staging"]["isolated"]
+    assert "write the values of MAIL_URL, SMTP_HOST, shop-staging-worker.command there" in done.output
+
+
+@pytest.mark.parametrize(
+    ("operators", "options", "allowed"),
+    [
+        ("[192.0.2.0/24]", [], ["192.0.2.0/24"]),
+        ("[0.0.0.0/0, '::/0']", [], []),
+        ("'{{ office }}'", [], []),
+        ("[192.0.2.0/24]", ["--allow-from", "198.51.100.7"], ["198.51.100.7/32"]),
+    ],
+)
+def test_a_copy_with_a_database_is_not_public(run, inventory, operators, options, allowed):
+    inventory.with_name("platform.yml").write_text(
+        f"{PLATFORM}platform_firewall: {{operators: {operators}}}\n"
+    )
+    inventory.write_text(CATALOG.replace("routes: [/]", "routes: [/]\n        ingress: haproxy"))
+    assert "allow_from" in run("copy", "shop", "staging", *options).output
+    entry = yaml.safe_load(inventory.read_text().replace("!vault", ""))["services"]["shop-staging"]
+    assert entry["allow_from"] == allowed and "ingress" not in entry
+
+
+@pytest.mark.parametrize(
+    ("terminal", "names", "asks"),
+    [(True, "[a.example.org]", True), (False, "[a.example.org]", False), (False, "[]", True)],
+    ids=["a person", "a pipeline", "it has the public names"],
+)
+def test_the_database_of_a_copy_is_replaced_after_a_question(
+    run, inventory, monkeypatch, terminal, names, asks
+):
+    entry = f"    shop-staging: {{copy_of: shop, routes: [/], hostnames: {names}, database: {{}}}}"
+    inventory.write_text(CATALOG.replace("    # the last one", entry))
+    Path("hook.sql").touch()
+    monkeypatch.setattr(copies, "has_terminal", lambda: terminal)
+    words = ["copy", "shop", "staging", "--data", "--hook", "hook.sql"]
+    done = run(*words)
+    assert (done.exit_code, "Replace" in done.output) == (int(asks), asks)
+    done = run(*words, "--yes")
+    assert done.exit_code == 0 and "is public" in done.output
 
 
 @pytest.mark.parametrize(
@@ -136,6 +196,7 @@ def test_data_is_copied_into_copies_only(run, inventory):
         (["shop", "Staging"], "SUFFIX consists"),
         (["shop-mail", "staging"], "Next: copy shop"),
         (["web", "staging"], "there is no service web"),
+        (["shop", "staging", "--allow-from", "office"], "no address or network"),
         (["shop", "staging", "--hook", "shop.env"], "--hook is for --data"),
     ],
 )

@@ -2,7 +2,7 @@
 
 import pytest
 import yaml
-from ansible_collections.tandem.platform.plugins.plugin_utils.model import copied_environment, copies
+from ansible_collections.tandem.platform.plugins.plugin_utils.model import copies, earlier_previews
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.service import Service
 
 CATALOG = yaml.safe_load("""
@@ -68,6 +68,7 @@ def test_a_copy_has_everything_of_its_own(made):
         "app": "shop",
         "hosts": "app",
         "copy_of": "shop",
+        "isolated": True,
         "port": 6000,
         "wsgi": "shop.wsgi:app",
         "routes": ["/"],
@@ -141,7 +142,7 @@ def test_parts_call_the_copy_and_have_the_secrets_of_their_variables(made):
     ],
 )
 def test_what_leads_to_other_systems(variable, value, leads):
-    assert copied_environment.leads_out(variable, value, "staging.example.org") is leads
+    assert earlier_previews.leads_out(variable, value, "staging.example.org") is leads
 
 
 def test_each_key_of_the_catalog_is_decided():

@@ -131,6 +131,7 @@ def test_a_preview_is_a_service_like_others_but_nobody_is_called_for_it(given):
             "by": "alice@laptop",
             "entries": [one.name],
             "unset": [],
+            "left_out": [],
         }
     ]
     service = found["services"][one.name]

@@ -58,6 +58,8 @@ def main(folder):
     errors.mkdir(parents=True)
     for status in (404, 405, 503):
         (errors / f"{status}.json").write_text(f"edge {status}")
+    for language in ("en", "ru"):
+        (errors / f"403.{language}.html").write_text("page 403")
     plan = json.loads((folder / "plan.json").read_text())
     deploy("r1", *plan["releases"][0])
     subprocess.run(["nginx", "-c", str(folder / "nginx.conf")], check=True, stdout=sys.stderr)

@@ -19,6 +19,12 @@ SERVICES = {
     "blog": {"hostnames": [BLOG], "routes": ["/blog/"]},
 }
 API = {"app": "apps/users", "hosts": "app", "port": 5000, "hostnames": [DOCS], "routes": ["/api/"]}
+OPEN, CLOSED = "open.example.org", "closed.example.org"
+# The requests come from the address of the edge.
+COPIES = {
+    "api-open": {"port": 5100, "hostnames": [OPEN], "allow_from": ["10.1.0.0/24"]},
+    "api-closed": {"port": 5200, "hostnames": [CLOSED], "allow_from": []},
+}
 HASHED, WORD, DATE = "app.3f2a9c1b.js", "app-Settings.js", "news-20241224.js"
 FIRST = {
     "index.html": "start 1",
@@ -55,6 +61,9 @@ REQUESTS = [
     *([SHOP, path] for path in ("/panel/users/7", "/panel/none.js", "/panelled", "/panel/.env")),
     [SHOP, "/panel/long.html", "GET", GZIP],
     *([BLOG, path] for path in ("/blog/", "/blog", "/")),
+    *([name, f"/static/{copy}/x.css"] for name in (DOCS, SHOP, OPEN, CLOSED) for copy in ("api", *COPIES)),
+    [SHOP, "/static/api/..//api%2dopen/x.css"],
+    *([name, path] for name in (OPEN, CLOSED) for path in ("/api/x", "/.well-known/tandem/edge")),
 ]
 
 
@@ -65,11 +74,13 @@ def results(tmp_path_factory):
     case.files |= {f"{PROJECT}/site": None, f"{PROJECT}/site/index.html": ""}
     case.services = {name: {"app": "site", "static": True} | entry for name, entry in SERVICES.items()}
     case.services["api"] = API
+    case.services |= {name: API | {"copy_of": "api"} | entry for name, entry in COPIES.items()}
     site = case.platform_views["views"]["msk-edge1"]["nginx"] | {"address6": None}
     tls = {"certificate": f"{FOLDER}/edge.pem", "key": f"{FOLDER}/edge.key"}
     (folder / "nginx.conf").write_text(render("nginx", "nginx.conf.j2", nginx_site=site, nginx_tls=tls))
     others = {"panel": PANEL, "blog": {"index.html": "blog"}}
-    releases = [[{"docs": files, **others}, {"api": {"x.css": "api"}}] for files in (FIRST, SECOND)]
+    assets = {name: {"x.css": name} for name in ("api", *COPIES)}
+    releases = [[{"docs": files, **others}, assets] for files in (FIRST, SECOND)]
     (folder / "plan.json").write_text(json.dumps({"releases": releases, "requests": REQUESTS}))
     command = [
         *("bwrap", "--overlay-src", str(host_packages.ensure()), "--tmp-overlay", "/"),
@@ -149,6 +160,21 @@ def test_services_and_sites_share_a_host_name(results):
     assert answer(results, 1, DOCS, "/static/api/x.css")[1] == "api"
     assert answer(results, 1, DOCS, "/static/js/main.js")[1] == "main"
     assert answer(results, 1, DOCS, "/static/none.js")[:2] == [404, "nothing 1"]
+
+
+def test_files_of_a_copy_are_served_only_at_its_own_names(results):
+    """Otherwise, a page of a branch would run with the sessions of production."""
+    found = {name: answer(results, 1, name, "/static/api-open/x.css")[0] for name in (OPEN, DOCS, SHOP)}
+    assert found == {OPEN: 200, DOCS: 404, SHOP: 404}
+    assert answer(results, 1, SHOP, "/static/api/..//api%2dopen/x.css")[0] == 404
+    assert answer(results, 1, SHOP, "/static/api/x.css")[1] == "api"
+
+
+def test_only_allowed_networks_reach_a_name(results):
+    assert answer(results, 1, OPEN, "/api/x")[0] == 503
+    for path in ("/api/x", "/static/api-closed/x.css"):
+        assert answer(results, 1, CLOSED, path)[:2] == [403, "page 403"]
+    assert answer(results, 1, CLOSED, "/.well-known/tandem/edge")[0] == 200
 
 
 def test_other_host_names(results):

@@ -70,7 +70,11 @@ def derived(**firewall):
 def rules(**firewall):
     views = derived(**firewall)["views"][HOST]
     return render(
-        "firewall", "firewall.nft.j2", firewall_rules=views["firewall"], firewall_isolation=views["isolation"]
+        "firewall",
+        "firewall.nft.j2",
+        firewall_enabled=True,
+        firewall_rules=views["firewall"],
+        firewall_isolation=views["isolation"],
     )
 
 
