@@ -94,6 +94,10 @@ vm-test: setup packages ## On emulated virtual machines: the platform in 1 and 2
 packages: setup ## Build VictoriaLogs, which Debian lacks, once per user (less than a minute)
 	@$(VENV)/python -m packages
 
+.PHONY: s3
+s3: setup ## Test the copy of the backups with a real S3 server (SeaweedFS) and more than 1000 versions; needs no lab
+	@$(PYTEST) tests/s3 -v
+
 .PHONY: faults
 faults: setup ## Run every fault ROUNDS times on the running lab (two hours), or some: FAULTS="kill-primary full-disk"; RESUME=1 continues
 	@$(PYTEST) tests/faults -v -s --rounds $(ROUNDS) $(if $(RESUME),--resume) $(if $(FAULTS),-k '$(subst $(space), or ,$(strip $(FAULTS)))')

@@ -86,6 +86,9 @@
       vars:
         service_list: "{{ views | selectattr('name', 'in', deploy_services | default(platform.catalog_services)) }}"
         service_others: "{{ views | rejectattr('name', 'in', deploy_services | default(platform.catalog_services)) }}"
+        service_replaces: >-
+          {{ deploy_services is not defined and
+             (host_state | default({})).last_deployments | default({}) | difference(views | map(attribute='name')) | length > 0 }}
         service_deployed_revisions: "{{ (deploy_found | default({})).revisions | default({}) }}"
         service_releases: "{{ service_built.releases }}"
         service_deployment: "{{ service_built.deployment }}"

@@ -29,7 +29,8 @@ try:
     from ..plugin_utils.previews import derive_all
     from ..plugin_utils.problems import Problem, Report, shown, text_of
     from ..plugin_utils.reachability import targets_of
-    from ..plugin_utils.role_variables import refused
+    from ..plugin_utils.review.description import describe
+    from ..plugin_utils.role_variables import of_roles, refused
     from ..plugin_utils.secrets.folder import check_secrets_folder
     from ..plugin_utils.ssh_command import ssh_command
 
@@ -76,6 +77,9 @@ class ActionModule(ActionBase):
         if problems or derivation.platform is None:
             result.update(failed=True, msg=text_of(problems, report.places))
             return result
+        variables = task_vars or {}
+        folders = (derivation.platform["project_dir"], str(variables.get("inventory_dir", "")))
+        result["described"] = describe(inputs, derivation.platform, role_values(variables), folders)
         # The whole structure is long; -vvv shows it, and playbooks/config.yml shows it well.
         result.update(derivation.platform, changed=False, _ansible_verbose_override=True)
         result.update({key: [*report.warnings, *result[key]] for key in ("warnings", "notices")})
@@ -151,6 +155,16 @@ def role_problems(task_vars: Mapping[str, Any], templar: Templar, idle: Iterable
         for key, reason in refused(variables, render, AnsibleError, idle):
             report.refuse(key, reason, "write a value of this type, see the README of the role")
     return report.problems
+
+
+def role_values(task_vars: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
+    """Return the variables of roles that the inventory sets, as they are written, by name and host."""
+    found: dict[str, dict[str, Any]] = {}
+    for host in task_vars["groups"].get(GROUP, []):
+        variables = task_vars["hostvars"].raw_get(host)
+        for name, _ in of_roles(variables):
+            found.setdefault(name, {})[host] = variables[name]
+    return found
 
 
 def is_common(key: str) -> bool:

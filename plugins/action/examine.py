@@ -28,7 +28,9 @@ class ActionModule(ActionBase):
         """Return the findings for one host."""
         variables = task_vars or {}
         result: dict[str, Any] = super().run(tmp, variables)
-        platform, host, hosts = (variables[key] for key in ("platform", "inventory_hostname", "ansible_play_hosts"))
+        platform, host, hosts = (
+            variables[key] for key in ("platform", "inventory_hostname", "ansible_play_hosts")
+        )
         new = [name for name in hosts if variables["hostvars"].raw_get(name)["secret_copy"]["new"]]
         examined = hosts if self._task.args.get("everything") else new
         # The firewalls of the deployed hosts do not know a new one yet.

@@ -31,7 +31,9 @@ class ActionModule(ActionBase):
         names = [str(name) for name in variables.get("ansible_play_hosts_all", [])]
         # With a limit, also the hosts before the first one: they have the lock of deployments.
         platform = [str(name) for name in variables.get("groups", {}).get("platform", [])]
-        before = list(takewhile(lambda name: name not in names, platform)) if set(names) & set(platform) else []
+        before = (
+            list(takewhile(lambda name: name not in names, platform)) if set(names) & set(platform) else []
+        )
         hostvars = variables.get("hostvars", {})
         commands = {
             name: command
@@ -47,5 +49,7 @@ class ActionModule(ActionBase):
                 + "; ".join(f"{name}: {reason}" for name, reason in reasons.items())
                 + ". Next: check the network between here and the hosts, and that they run."
             )
-        result.update(changed=False, excluded=list(reasons), left_out=list(reasons), reasons=reasons, first=first)
+        result.update(
+            changed=False, excluded=list(reasons), left_out=list(reasons), reasons=reasons, first=first
+        )
         return result

@@ -84,7 +84,9 @@ class ActionModule(ActionBase):
         """Return the warnings of a run that continues. Raises `AnsibleActionFail` for one that must not."""
         everything = lines(found, "error", "danger", "question", "notice")
         if lines(found, "error"):
-            raise AnsibleActionFail("\n".join([*everything, f"{UNCHANGED} Next: correct this, and run it again"]))
+            raise AnsibleActionFail(
+                "\n".join([*everything, f"{UNCHANGED} Next: correct this, and run it again"])
+            )
         warnings = [item.text for item in found]
         if assume_yes or not lines(found, "danger", "question"):
             return warnings
@@ -125,7 +127,9 @@ def _folders(platform: Mapping[str, Any], inventory: str, services: list[str]) -
     names = services or platform["catalog_services"]
     apps = {app["service"]: app["source"] for app in platform["apps"] if app["service"] in names}
     folders = {INVENTORY: inventory, **apps}
-    return {name: folder for name, folder in folders.items() if folder.startswith("/") and Path(folder).is_dir()}
+    return {
+        name: folder for name, folder in folders.items() if folder.startswith("/") and Path(folder).is_dir()
+    }
 
 
 def _outdated(before: Record, run: Run, folders: Mapping[str, str]) -> list[str]:

@@ -17,8 +17,8 @@ short_description: Save the record of what is deployed
 description:
   - Each host records the commits, hosts, services and settings of its platform, so that M(tandem.platform.review) can
     compare the next deployment with them. M(tandem.platform.secret_copy) reads the record.
-  - Like the lock and the log of commands, the record is about the run and configures nothing, so it is not reported as a
-    change. Check mode saves nothing.
+  - Like the lock and the log of commands, the record is about the run and configures nothing, so it is not reported
+    as a change. Check mode saves nothing.
 options:
   record:
     description: What M(tandem.platform.review) has returned.
@@ -39,7 +39,9 @@ RETURN = r""" # """
 
 def main() -> None:
     """Save the record."""
-    module = AnsibleModule(argument_spec={"record": {"type": "dict", "required": True}}, supports_check_mode=True)
+    module = AnsibleModule(
+        argument_spec={"record": {"type": "dict", "required": True}}, supports_check_mode=True
+    )
     try:
         if not module.check_mode:
             deployment_record.write(module.params["record"])

@@ -18,8 +18,9 @@ description:
   - Looks at system, memory, disk, clock, addresses, ports, other installations and firewalls of a host, and whether it
     reaches the other hosts. For edges, also whether the controller reaches them, and where the public names lead.
   - Changes nothing, and does not fail for what it finds; M(tandem.platform.review) shows all problems at once.
-  - Reads the variable C(platform) of M(tandem.platform.derive), and C(secret_copy) of M(tandem.platform.secret_copy) from
-    all hosts of the play. Ports and files are examined only on new hosts; on the others, they are those of the platform.
+  - Ports and files are examined only on new hosts; on the others, they are those of the platform.
+  - Reads the variable C(platform) of M(tandem.platform.derive), and from all hosts of the play C(secret_copy) of
+    M(tandem.platform.secret_copy).
 options:
   everything:
     description: Whether the hosts that are not new are examined, too. Otherwise they only try to reach the new ones.

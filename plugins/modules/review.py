@@ -12,8 +12,8 @@ description:
   - Fails if there are errors. On a terminal, it asks before anything is removed or reverted. Without one, it fails if
     data or hosts would be lost, or if the inventory has C(platform_confirm_changes); otherwise it warns.
   - Check mode asks nothing, and warns.
-  - Reads the variable C(platform) of M(tandem.platform.derive), and C(secret_copy) of M(tandem.platform.secret_copy) and
-    C(examined) of M(tandem.platform.examine) from all hosts of the play.
+  - Reads the variable C(platform) of M(tandem.platform.derive), and from all hosts of the play C(secret_copy) of
+    M(tandem.platform.secret_copy) and C(examined) of M(tandem.platform.examine).
 options:
   step:
     description:

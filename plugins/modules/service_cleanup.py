@@ -37,6 +37,13 @@ options:
     type: list
     elements: str
     default: []
+  replaced_by:
+    description:
+      - Remove only the services that are not among these, and have one of their ports or Unix users. Each with C(name),
+        C(user), C(port) and C(instances).
+    type: list
+    elements: dict
+    default: []
   keep:
     description: Number of old releases of a service to keep.
     type: int
@@ -84,6 +91,8 @@ paths:
 
 def services_to_remove(parameters: dict[str, Any]) -> list[str]:
     """Return what goes: what is asked for, or else what was deployed and is not listed."""
+    if parameters["replaced_by"]:
+        return cleanup.replaced(parameters["replaced_by"])
     if parameters["remove"]:
         deployed = host.deployed()
         return [name for name in parameters["remove"] if name in deployed]
@@ -97,9 +106,8 @@ def run(parameters: dict[str, Any], check_mode: bool) -> dict[str, Any]:
     roller = Roller(managers, Haproxy(Path(parameters["haproxy_socket"])), times)
     names = services_to_remove(parameters)
     manifests = {name: host.manifest(name) for name in names}
-    paths = (
-        [] if parameters["remove"] else cleanup.unused(parameters["services"], managers, parameters["keep"])
-    )
+    only_these = parameters["remove"] or parameters["replaced_by"]
+    paths = [] if only_these else cleanup.unused(parameters["services"], managers, parameters["keep"])
     lines = {name: cleanup.kept(name, manifests[name]) for name in names}
     if (names or paths) and not check_mode:
         with host.exclusive():
@@ -120,6 +128,7 @@ def main() -> None:
         argument_spec={
             "services": {"type": "list", "elements": "str", "default": []},
             "remove": {"type": "list", "elements": "str", "default": []},
+            "replaced_by": {"type": "list", "elements": "dict", "default": []},
             "keep": {"type": "int", "default": 3},
             "drain_seconds": {"type": "float", "default": 30},
             "notice_seconds": {"type": "float", "default": 5},

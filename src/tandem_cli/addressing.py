@@ -24,7 +24,9 @@ def is_private(address: str) -> bool:
     return any(ipaddress.ip_address(address) in network for network in PRIVATE)
 
 
-def address_variables(servers: Mapping[str, Server | None], shared: Mapping[str, str]) -> dict[str, dict[str, Any]]:
+def address_variables(
+    servers: Mapping[str, Server | None], shared: Mapping[str, str]
+) -> dict[str, dict[str, Any]]:
     """Return the variables of the hosts that have two addresses, and print them. `shared`: see `private_network`."""
     found = {
         host: variables
@@ -47,7 +49,11 @@ def of_server(named: str, server: Server, shared: str | None) -> dict[str, Any]:
     if named not in server.addresses:
         if ipaddress.ip_address(named).is_loopback or not is_ipv4(server.arrival) or not server.addresses:
             return {}
-        return {"platform_address": shared or server.arrival, "platform_public_address": named, "platform_nat": True}
+        return {
+            "platform_address": shared or server.arrival,
+            "platform_public_address": named,
+            "platform_nat": True,
+        }
     public = next((address for address in (named, *server.addresses) if not is_private(address)), named)
     private = named if is_private(named) else shared or named
     return {} if public == private else {"platform_address": private, "platform_public_address": public}
@@ -55,7 +61,9 @@ def of_server(named: str, server: Server, shared: str | None) -> dict[str, Any]:
 
 def private_network(servers: Mapping[str, Server | None], user: str | None) -> dict[str, str]:
     """Return by host the private address at which all others reach it; nothing unless each of several has one."""
-    own = {host: list(filter(is_private, server.addresses)) if server else [] for host, server in servers.items()}
+    own = {
+        host: list(filter(is_private, server.addresses)) if server else [] for host, server in servers.items()
+    }
     if len(own) < 2 or not all(own.values()) or all(is_private(address_of(host) or host) for host in own):
         return {}
     keys = {host: (ssh(host, user, OWN_KEY) or "").strip() for host in own}

@@ -15,7 +15,7 @@ from tandem_cli.grow import grow
 from tandem_cli.new import new
 from tandem_cli.previews import preview
 from tandem_cli.restoring import restore
-from tandem_cli.running import change, execute, playbook_options, run
+from tandem_cli.running import change, execute, playbook_options, run, yes_option
 from tandem_cli.secrets import private_file, secrets
 from tandem_cli.versions import show_versions
 
@@ -53,6 +53,7 @@ main.add_command(secrets)
 @main.command()
 @click.argument("service", nargs=-1)
 @click.option("-t", "--tags", metavar="TAGS", help="Deploy only these components, such as prometheus.")
+@yes_option
 @playbook_options
 def deploy(service: Sequence[str], **options: Any) -> None:
     """Deploy the whole platform, or only new releases of each SERVICE."""
@@ -140,6 +141,13 @@ for _verb, _text in ACTIONS.items():
 def config(view: str | None, host: str | None, **options: Any) -> None:
     """Print the merged catalog and what is derived from it, or one VIEW of it."""
     run("config", options, plays=False, view=view, host=host)
+
+
+@main.command()
+@playbook_options
+def doctor(**options: Any) -> None:
+    """Examine the servers, and name all problems with their fixes. It changes nothing."""
+    run("doctor", options, plays=False)
 
 
 @main.command()

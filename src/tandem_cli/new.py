@@ -207,7 +207,13 @@ def with_observability(file: Path, servers: Mapping[str, Server | None]) -> bool
 
 def check(folder: Path, servers: Mapping[str, Server | None]) -> None:
     """Validate the inventory, and examine the servers that were named, if they answer. Exits if it is invalid."""
-    options = {"inventory": [str(folder / "inventory")], "check": False, "diff": False, "verbose": 0, "extra_vars": []}
+    options = {
+        "inventory": [str(folder / "inventory")],
+        "check": False,
+        "diff": False,
+        "verbose": 0,
+        "extra_vars": [],
+    }
     if code := execute("validate", options, plays=False):
         click.echo("Next: correct this, then run the same command again", err=True)
         sys.exit(code)
@@ -218,7 +224,9 @@ def check(folder: Path, servers: Mapping[str, Server | None]) -> None:
             "tandem doctor"
         )
     elif servers and execute("doctor", options, plays=False):
-        click.echo(f"The inventory is valid, but the servers are not ready. Next: correct this; {enter}tandem doctor")
+        click.echo(
+            f"The inventory is valid, but the servers are not ready. Next: correct this; {enter}tandem doctor"
+        )
         return
     click.echo(f"The inventory is valid. Next: {enter}tandem deploy --check")
 
@@ -317,7 +325,9 @@ def new(
             if observability is None:
                 observability = with_observability(folder / PLATFORM, servers)
             places = address_variables(servers, private_network(servers, login))
-            answers = Answers(name, hosts.split(), datacenters, operators or "", chosen, observability, places)
+            answers = Answers(
+                name, hosts.split(), datacenters, operators or "", chosen, observability, places
+            )
             write_files(folder, answers)
         else:
             write_files(folder)

@@ -121,7 +121,9 @@ def execute(playbook: str, options: dict[str, Any], plays: bool = True, **variab
     return code
 
 
-def attempt(playbook: str, options: dict[str, Any], variables: dict[str, Any], environment: dict[str, str]) -> int:
+def attempt(
+    playbook: str, options: dict[str, Any], variables: dict[str, Any], environment: dict[str, str]
+) -> int:
     """Run a playbook once, and return its exit code."""
     with sudo.arguments(bool(options.get("ask_become_pass"))) as password:
         code = None if password else read(playbook, options, variables, environment)

@@ -13,7 +13,7 @@ from typing import Any, NoReturn
 
 import click
 
-from tandem_cli.running import execute, playbook_options, run
+from tandem_cli.running import execute, playbook_options, run, yes_option
 
 
 @click.group()
@@ -115,6 +115,7 @@ def show(name: str, **options: Any) -> None:
 @click.argument("name", nargs=-1)
 @click.option("--all", "everything", is_flag=True, help="Change all of them.")
 @click.option("--revoke", is_flag=True, help="Reject the old keys of API clients, which have their new ones.")
+@yes_option
 @playbook_options
 def rotate(name: Sequence[str], everything: bool, revoke: bool, **options: Any) -> None:
     """Change passwords and keys without an outage: those of each NAME, or --all. Without both, list them.

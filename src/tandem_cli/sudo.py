@@ -37,7 +37,9 @@ def arguments(wanted: bool) -> Iterator[list[str]]:
     if not wanted and not is_known():
         yield []
         return
-    with tempfile.NamedTemporaryFile("w", prefix="tandem-", dir=os.environ.get("XDG_RUNTIME_DIR") or None) as file:
+    with tempfile.NamedTemporaryFile(
+        "w", prefix="tandem-", dir=os.environ.get("XDG_RUNTIME_DIR") or None
+    ) as file:
         file.write(ask())
         file.flush()
         yield [f"--become-password-file={file.name}"]

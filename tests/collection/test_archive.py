@@ -50,7 +50,7 @@ def test_the_archive_deploys_an_inventory_elsewhere(run):
     """Validation derives everything from the inventory; the syntax check loads all playbooks and roles."""
     call, archive = run
     call("ansible-galaxy", "collection", "install", "--no-deps", "-p", "collections", archive)
-    addresses = "192.0.2.1 192.0.2.2 192.0.2.3"
+    addresses = "127.0.0.11 127.0.0.12 127.0.0.13"  # `tandem new` tries to log in
     options = ("--name", "shop.example.org", "--hosts", addresses, "--app", "", "--observability")
     call("tandem", "new", "shop", *options)
     playbooks = [f"tandem.platform.{path.stem}" for path in sorted((ROOT / "playbooks").glob("*.yml"))]

@@ -27,8 +27,16 @@ def user(lab, tmp_path_factory):
         keys = {"secrets": [{"name": "payment_key", "kind": "provided"}], "volumes": ["/srv/notes:/data"]}
         change(user, lambda services: services["notes"].update(keys))
         edit(user, HOSTS, lambda found: platform(found)["hosts"].update(node2=second_host(user)))
-        edit(user, HOSTS, lambda found: platform(found)["children"].update(app={"hosts": {"node1": {}, "node2": {}}}))
-        edit(user, SETTINGS, lambda found: found["platform_sites"]["dc1"]["networks"].append(f"{user.hosts[1]}/32"))
+        edit(
+            user,
+            HOSTS,
+            lambda found: platform(found)["children"].update(app={"hosts": {"node1": {}, "node2": {}}}),
+        )
+        edit(
+            user,
+            SETTINGS,
+            lambda found: found["platform_sites"]["dc1"]["networks"].append(f"{user.hosts[1]}/32"),
+        )
         edit(user, SETTINGS, lambda found: found.update(platform_previews={"wildcard": "*.pr.example.org"}))
         commit(user.folder, {})
         run = user.tandem("deploy", check=False)
@@ -134,5 +142,7 @@ def test_a_renamed_service_keeps_its_data(lab, user):
     assert "drop database" not in shown and "userdel" not in shown, shown
     assert notes_platform.notes(lab, user.hosts[0]) == [restorable(lab, user)] == ["precious"]
     read = 'echo more >>/data/file; cat /data/file "$CREDENTIALS_DIRECTORY/payment_key"'
-    assert "upload more dummy payment key" in " ".join(user.tandem("run", "store", "sh", "-c", read).shown.split())
+    assert "upload more dummy payment key" in " ".join(
+        user.tandem("run", "store", "sh", "-c", read).shown.split()
+    )
     assert not user.tandem("deploy").hosts_changed

@@ -50,10 +50,18 @@ def test_new_names_all_problems_and_finds_the_addresses(lab, user):
     lab.run(RENTED, ["sh", "-ec", OCCUPY], check=True, timeout=120)
     shown = user.new(lab, *PUBLIC)
     print(shown)
-    for problem in ("nginx listens on port 80", "its own Postgres", "sites-enabled/blog", "close port 8088", NAME):
+    for problem in (
+        "nginx listens on port 80",
+        "its own Postgres",
+        "sites-enabled/blog",
+        "close port 8088",
+        NAME,
+    ):
         assert problem in shown
     assert "node2:" not in shown.partition("Failed")[2]
-    hosts = yaml.safe_load((user.folder / "inventory/hosts.yml").read_text())["all"]["children"]["platform"]["hosts"]
+    hosts = yaml.safe_load((user.folder / "inventory/hosts.yml").read_text())["all"]["children"]["platform"][
+        "hosts"
+    ]
     keys = ("platform_address", "platform_public_address", "platform_nat")
     assert [[host.get(key) for key in keys] for host in hosts.values()] == [
         [user.hosts[0], PUBLIC[0], None],
@@ -73,7 +81,7 @@ def test_an_occupied_server_is_not_changed(lab, user):
 
 
 def test_another_firewall_is_found(lab, user):
-    rules = "table inet other { chain input { type filter hook input priority 0; tcp dport != 22 ct state new drop; }; }"
+    rules = "table inet other { chain in { type filter hook input priority 0; tcp dport != 22 ct state new drop; }; }"
     lab.run(BEHIND_NAT, ["nft", rules], check=True)
     run = user.tandem("doctor", check=False)
     lab.run(BEHIND_NAT, "nft delete table inet other", check=True)
@@ -85,7 +93,11 @@ def test_another_firewall_is_found(lab, user):
 def test_a_deployment_asks_for_the_password_and_waits_for_apt(lab, user):
     login = lab.env()["ssh"]["user"]
     for host in (RENTED, BEHIND_NAT):
-        lab.run(host, f"echo '{login}:{PASSWORD}' | chpasswd; sed -i 's/NOPASSWD: *//' /etc/sudoers.d/*", check=True)
+        lab.run(
+            host,
+            f"echo '{login}:{PASSWORD}' | chpasswd; sed -i 's/NOPASSWD: *//' /etc/sudoers.d/*",
+            check=True,
+        )
     assert "NOPASSWD" in user.tandem("doctor", check=False).shown
     settings = {"platform_dns": {"zones": [NAME]}}
     (user.folder / "inventory/group_vars/all/dns.yml").write_text(yaml.safe_dump(settings))

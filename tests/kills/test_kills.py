@@ -18,7 +18,9 @@ def survive(user, chance, log, tasks, *words):
     environment = {**user.environment, "ANSIBLE_LOG_PATH": str(log)}
     killed = []
     while len(killed) < KILLS:
-        task = kill_at_task(["tandem", *words], log, chance.randint(1, tasks), cwd=user.folder, env=environment)
+        task = kill_at_task(
+            ["tandem", *words], log, chance.randint(1, tasks), cwd=user.folder, env=environment
+        )
         if task is None:
             break
         killed.append(task)
@@ -41,7 +43,9 @@ def test_killed_commands_complete(lab, logs, tmp_path_factory, seed):
 
         with NotesLoad(lab, NAME, user.hosts[:2], pause=0.5) as load:
             survive(user, chance, log, 400, "secrets", "rotate", "--all")
-        assert len(load.failed) < len(load.notes) and load.lost(notes_platform.notes(lab, user.hosts[1])) == []
+        assert (
+            len(load.failed) < len(load.notes) and load.lost(notes_platform.notes(lab, user.hosts[1])) == []
+        )
 
         # The backups from before the rotation open.
         time.sleep(2)

@@ -69,5 +69,7 @@ def kill_at_task(command: Sequence[str], log: Path, number: int, **options: Any)
 
 def _family(pid: int) -> list[int]:
     """Return a process and its descendants. Ansible's workers have sessions of their own."""
-    children = subprocess.run(["pgrep", "-P", str(pid)], capture_output=True, text=True, check=False).stdout.split()
+    children = subprocess.run(
+        ["pgrep", "-P", str(pid)], capture_output=True, text=True, check=False
+    ).stdout.split()
     return [pid, *(found for child in children for found in _family(int(child)))]

@@ -28,7 +28,14 @@ class User(Controller):
         """Run `tandem new` for these addresses, go into its folder, and return what it has shown."""
         self.folder = self.home
         shown = self.tandem(
-            *("new", "shop", f"--name={NAME}", f"--hosts={' '.join(hosts)}", "--no-observability", "--app=shop/notes"),
+            *(
+                "new",
+                "shop",
+                f"--name={NAME}",
+                f"--hosts={' '.join(hosts)}",
+                "--no-observability",
+                "--app=shop/notes",
+            ),
             *(f"--user={lab.env()['ssh']['user']}", "--operators=0.0.0.0/0"),
         ).shown
         self.folder /= "shop"
@@ -78,7 +85,9 @@ def notes(lab: Lab, address: str) -> list[str]:
 
 def moment(lab: Lab, host: str) -> str:
     """Make a backup on a host, and return a time after it."""
-    lab.run(host, "systemctl reset-failed tandem-backup; systemctl start tandem-backup", timeout=600, check=True)
+    lab.run(
+        host, "systemctl reset-failed tandem-backup; systemctl start tandem-backup", timeout=600, check=True
+    )
     found = int(time.time()) + 1
     time.sleep(2)
     return time.strftime("%F %T", time.gmtime(found))

@@ -1,22 +1,33 @@
 """Every restore reads a time in the same way: as Tandem prints it, and never as another one."""
 
 import runpy
+import sys
 from datetime import UTC, datetime
 from importlib import import_module
 from pathlib import Path
 
 import pytest
+from ansible_collections.tandem.platform.plugins.module_utils import s3_client
+from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import bucket
 
 ROLES = Path(__file__).parents[2] / "roles"
 MOMENT = datetime(2026, 12, 26, 4, 5, tzinfo=UTC).timestamp()
 
 
-@pytest.fixture(params=["databases", "volumes"])
+def copy_seconds(text):
+    utc = runpy.run_path(str(ROLES / "backup_copy/files/backup_copy.py"))["utc"]
+    return datetime.fromisoformat(utc(text)).timestamp()
+
+
+@pytest.fixture(params=["databases", "volumes", "backup copy", "secret store"])
 def seconds(request, monkeypatch):
     monkeypatch.syspath_prepend(ROLES / "pgbackrest/files")
+    monkeypatch.setitem(sys.modules, "s3_client", s3_client)
     return {
         "databases": lambda text: import_module("backups.planning").moment(text).timestamp(),
         "volumes": lambda text: runpy.run_path(str(ROLES / "restic/files/volumes.py"))["moment"](text),
+        "backup copy": copy_seconds,
+        "secret store": bucket._seconds,
     }[request.param]
 
 
@@ -40,7 +51,7 @@ def seconds(request, monkeypatch):
     ],
 )
 def test_a_time_is_read(seconds, text, later):
-    assert seconds(text) == MOMENT + later
+    assert seconds(text) == MOMENT + (int(later) if seconds is copy_seconds else later)
 
 
 @pytest.mark.parametrize(

@@ -7,8 +7,8 @@ It also runs on other systems than Debian 13, to say so.
 
 from __future__ import annotations
 
-import glob
 import hashlib
+import ipaddress
 import json
 import os
 import re
@@ -58,7 +58,7 @@ def listeners(text: str) -> list[dict[str, Any]]:
         found.append(
             {
                 "protocol": protocol,
-                "address": "" if address in ("*", "0.0.0.0", "::") else address,
+                "address": "" if address == "*" or ipaddress.ip_address(address).is_unspecified else address,
                 "port": int(port),
                 "program": owner[1] if owner else "the kernel",
                 "unit": unit[1] if unit else "",
@@ -69,12 +69,15 @@ def listeners(text: str) -> list[dict[str, Any]]:
 
 def own_files(patterns: Iterable[str], packaged: set[str]) -> list[str]:
     """Return the files that are not as a package has installed them. `packaged`: the MD5 sums that dpkg knows."""
-    paths = [Path(path) for pattern in patterns for path in sorted(glob.glob(pattern))]
+    paths = [path for pattern in patterns for path in sorted(Path("/").glob(pattern.lstrip("/")))]
     return [
         str(path)
         for path in paths
         if path.is_dir()
-        or (path.is_file() and hashlib.md5(path.read_bytes(), usedforsecurity=False).hexdigest() not in packaged)
+        or (
+            path.is_file()
+            and hashlib.md5(path.read_bytes(), usedforsecurity=False).hexdigest() not in packaged
+        )
     ]
 
 

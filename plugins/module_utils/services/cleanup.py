@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 import shutil
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -39,16 +39,40 @@ def surplus_services(present: Iterable[str]) -> list[str]:
     return sorted(set(host.deployed()) - set(present))
 
 
+def replaced(services: Sequence[Mapping[str, Any]]) -> list[str]:
+    """Return the surplus entries that are in the way of these: with their ports, or with their user after a rename.
+
+    Parts go with their service.
+    """
+    manifests = {name: host.manifest(name) for name in surplus_services(one["name"] for one in services)}
+    users = {service["user"] for service in services}
+    ports = {port for service in services for port in _ports(service)}
+    found = {
+        name
+        for name, manifest in manifests.items()
+        if ports & _ports(manifest) or (_owner(manifest) == name and manifest["user"] in users)
+    }
+    return [name for name, manifest in manifests.items() if found & {name, _owner(manifest)}]
+
+
+def _ports(entry: Mapping[str, Any]) -> set[int]:
+    return set(range(entry["port"], entry["port"] + entry["instances"])) if entry.get("port") else set()
+
+
 def kept(name: str, manifest: dict[str, Any], needed: frozenset[str] = frozenset()) -> list[str]:
     """Return what remains of a removed service, one line each, with the command that removes it.
 
-    `needed`: the packages of the host's other services.
+    `needed`: the packages, users, databases and volumes of the host's other services.
     """
     # A part can have had the user of its service.
     is_shared = manifest["user"] != f"svc-{name}" and manifest["user"] == f"svc-{manifest.get('release_of')}"
-    lines = [] if is_shared else [f"user {manifest['user']} (to remove it: userdel {manifest['user']})"]
-    lines += [f"volume {text.split(':')[0]}" for text in manifest.get("volumes", [])]
-    if manifest.get("database"):
+    lines = (
+        []
+        if is_shared or manifest["user"] in needed
+        else [f"user {manifest['user']} (to remove it: userdel {manifest['user']})"]
+    )
+    lines += [f"volume {folder}" for folder in _volumes(manifest) if folder not in needed]
+    if manifest.get("database") and f"database {manifest['database']}" not in needed:
         command = removal_command(manifest["database"])
         lines.append(f"database {manifest['database']} (to remove it, on the primary: {command})")
     packages = " ".join(sorted(set(manifest.get("packages", [])) - needed))
@@ -69,17 +93,25 @@ def remove_service(name: str, roller: Roller) -> Removal:
         timers.remove([name], roller.managers.systemd)
     _remove_units(name, roller.managers)
     Path(f"/etc/systemd/journald@{name}.conf").unlink(missing_ok=True)
-    removal = Removal(name, manifest, kept(name, manifest, _packages(name)))
+    removal = Removal(name, manifest, kept(name, manifest, _needed(name)))
     _remove(host.SETTINGS / name)
     for path in _orphans():
         _remove(path)
     return removal
 
 
-def _packages(removed: str) -> frozenset[str]:
-    """Return the packages that the other services on the host need."""
+def _needed(removed: str) -> frozenset[str]:
+    """Return the packages, users, databases and volumes that the other services on the host need."""
     others = [host.manifest(name) for name in host.deployed() if name != removed]
-    return frozenset(package for manifest in others for package in manifest.get("packages", []))
+    return frozenset(
+        item
+        for one in others
+        for item in (*one.get("packages", []), one["user"], f"database {one.get('database')}", *_volumes(one))
+    )
+
+
+def _volumes(manifest: Mapping[str, Any]) -> list[str]:
+    return [text.partition(":")[0] for text in manifest.get("volumes", [])]
 
 
 def _remove_units(name: str, managers: Managers) -> None:

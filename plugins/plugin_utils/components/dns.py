@@ -72,7 +72,11 @@ def dns_view(host: Host, model: Model) -> dict[str, Any] | None:
             {
                 "name": zone,
                 "servers": [
-                    {"name": f"ns-{server.name}", "address": server.public_address, "address6": server.address6}
+                    {
+                        "name": f"ns-{server.name}",
+                        "address": server.public_address,
+                        "address6": server.address6,
+                    }
                     for server in name_servers(model)
                 ],
                 "names": [name for name in names if zone_of(name, dns.zones) == zone],

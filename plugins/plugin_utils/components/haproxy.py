@@ -155,7 +155,7 @@ def _router(host: Host, model: Model) -> dict[str, Any]:
             for name, service in catalog.services.items()
             if service.routes and not service.static
         ],
-        "gateway": gateway_view(platform.gateway),
+        "gateway": gateway_view(platform.gateway, model.catalog.secret_path),
         "site_checks": _site_checks(host, model),
     }
 

@@ -80,7 +80,7 @@ def _view(name: str, host: Host, local: list[str], model: Model) -> dict[str, An
         "default_environment": defaults,
         "env_files": [absolute(platform.project_dir, path) for path in service.env_file],
         "secrets": [
-            *(secret_view(owner, secret) for secret in service.secrets),
+            *(secret_view(owner, secret, catalog) for secret in service.secrets),
             *internal_tokens(name, service),
             *([lease["secret"]] if lease else []),
             *(

@@ -80,6 +80,12 @@ class Catalog:
         """Return a service's own entry and those of its parts."""
         return {name: entry for name, entry in self.services.items() if self.service_of(name) == service}
 
+    def secret_path(self, key: str) -> str:
+        """Return the name in the secret store of ``SERVICE/SECRET``. It has the first name of the service."""
+        name, _, secret = key.partition("/")
+        service = self.services.get(name)
+        return f"services/{(service and service.renamed_from) or name}/{secret}"
+
     def secret_kinds(self) -> dict[str, str]:
         """Return the kinds of all secrets that are made, by ``SERVICE/SECRET``; a part's are its parent's."""
         return {

@@ -53,7 +53,7 @@ CHANGED = frozenset(
 LEFT_OUT = frozenset(
     {
         *("autoscale", "bucket", "canary", "connects", "consumes", "env_file", "instances", "missed"),
-        *("networks", "publishes", "redirect_from", "schedule", "timeout"),
+        *("networks", "publishes", "redirect_from", "renamed_from", "schedule", "timeout"),
     }
 )
 
@@ -201,7 +201,7 @@ def _entry(
         result["port"] = own[member][1]
         if entry.get("command") is None:
             # The default follows from the name.
-            result.setdefault("wsgi", f"{member.replace('-', '_')}.wsgi:app")
+            result.setdefault("wsgi", f"{(entry.get('renamed_from') or member).replace('-', '_')}.wsgi:app")
     if entry.get("routes"):
         result["hostnames"] = [target.hostname]
     result |= _resources(entry, target.folder)

@@ -105,16 +105,19 @@ def _check_part(service: Service, written: Mapping[str, Any], where: Where, repo
             f"{service.part_of} has no database",
             f"remove it, or add database to {service.part_of}",
         )
+    if "renamed_from" in written:
+        report.refuse(where("renamed_from"), "is for services", f"move it to {service.part_of}, or remove it")
     if service.command is None and not written.get("entrypoint"):
         report.refuse(where(), "has no command", "add the command of this process")
     return len(report.problems) > before
 
 
 def _check_service(name: str, service: Service, where: Where, report: Report) -> None:
-    if service.database and not service.database.name and names.is_reserved_database(default_database(name)):
+    database = default_database(service.renamed_from or name)
+    if service.database and not service.database.name and names.is_reserved_database(database):
         report.refuse(
             where("database"),
-            f"{shown(default_database(name))} belongs to Postgres or the platform",
+            f"{shown(database)} belongs to Postgres or the platform",
             "give the database a name",
         )
     if service.same_user is not None:

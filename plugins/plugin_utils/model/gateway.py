@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from typing import Annotated, Any
 
 from pydantic import AfterValidator, Field
@@ -121,14 +122,14 @@ def client_secret(name: str) -> str:
     return f"{CLIENT_SECRETS}/{name}"
 
 
-def gateway_view(gateway: Gateway) -> dict[str, Any]:
+def gateway_view(gateway: Gateway, secret_path: Callable[[str], str]) -> dict[str, Any]:
     """Return what a router checks; secrets by their paths in the controller's folder, never their values."""
     tokens = gateway.tokens
     return {
         "tokens": {
             "issuer": tokens.issuer,
             "audience": tokens.audience,
-            "secrets": [f"services/{path}" for path in tokens.keys_of],
+            "secrets": [secret_path(key) for key in tokens.keys_of],
         }
         if tokens is not None
         else None,

@@ -17,7 +17,9 @@ OWN_KEYS = frozenset(
     | {"build", "files", "node", "package", "python", "same_user", "working_dir"}
 )
 # Keys that services of earlier releases did not have: without a value they change nothing.
-LATER_KEYS = frozenset({"allow_from", "connects", "isolated", "networks", "static_files", "uploads"})
+LATER_KEYS = frozenset(
+    {"allow_from", "connects", "isolated", "networks", "renamed_from", "static_files", "uploads"}
+)
 
 
 def interface(service: Service) -> str:

@@ -17,7 +17,7 @@ from .names import RELAY_SUFFIX
 INHERITED = (
     *("app", "broker", "bucket", "calls", "connects", "entrypoint", "env_file", "hosts", "image", "jit"),
     *("limits", "logging", "node", "packages", "publishes", "python", "secrets", "valkey", "volumes"),
-    *("working_dir", "writable"),
+    *("renamed_from", "working_dir", "writable"),
 )
 FROM_PARENT = frozenset({*INHERITED, "database", "environment"})  # the last two are merged
 OF_PARENT_ONLY = (
@@ -79,7 +79,7 @@ def completed_part(entry: Mapping[str, Any], parent_name: str, parent: Any) -> d
         own = entry.get("database", {})
         if isinstance(own, Mapping):
             kept = {key: database[key] for key in ("local_port", "name", "pool") if key in database}
-            name = {"name": kept.get("name") or parent_name.replace("-", "_")}
+            name = {"name": kept.get("name") or _first_name(parent_name, parent).replace("-", "_")}
             result["database"] = (
                 kept | {key: value for key, value in own.items() if key not in OF_PARENT_ONLY} | name
             )
@@ -122,4 +122,8 @@ def _console_script(name: str, entry: Mapping[str, Any]) -> str:
             and "migrat" not in program
         ):
             return program
-    return name
+    return _first_name(name, entry)
+
+
+def _first_name(name: str, entry: Mapping[str, Any]) -> str:
+    return str(entry.get("renamed_from") or name)

@@ -220,21 +220,27 @@ def entries(preview: Preview, original: Original, settings: Previews, app: str |
     for name in found.commands:
         del found.entries[name]
         found.unset.pop(name, None)
-    for name, entry in found.entries.items():
+    for entry in found.entries.values():
         entry.pop("ingress", None)  # the wildcard leads to one address
+        if entry.get("secrets"):
+            entry["secrets"] = [_generated(secret) for secret in entry["secrets"]]
         for key in entry.keys() & {"calls", "depends_on"}:
             entry[key] = [other for other in entry[key] if other not in found.commands]
-        if name == preview.name:
-            entry["app"] = app or entry["app"]
-        if name == preview.name and not entry.get("static"):
-            entry["environment"] = {**entry.get("environment", {}), **settings.environment}
-            if settings.connects:
-                entry["connects"] = list(settings.connects)
         if isinstance(entry.get("build"), Mapping) and INTERNET not in settings.connects:
             entry["build"] = {**entry["build"], "network": False}
+    entry = found.entries[preview.name]
+    entry["app"] = app or entry["app"]
+    if not entry.get("static"):
+        entry["environment"] = {**entry.get("environment", {}), **settings.environment}
+        entry |= {"connects": list(settings.connects)} if settings.connects else {}
     found.unset = {
         name: left
         for name, variables in found.unset.items()
         if (left := [variable for variable in variables if variable not in settings.environment])
     }
     return found
+
+
+def _generated(secret: Any) -> Any:
+    """Return a secret of a preview. Nobody provides one, so it gets random text, which other systems refuse."""
+    return secret["name"] if isinstance(secret, Mapping) and secret.get("kind") == "provided" else secret

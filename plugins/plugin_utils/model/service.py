@@ -108,7 +108,8 @@ class Database(Strict):
         Field(
             default_factory=list,
             description="SQL files of the project that run once each, as the owner, each in one transaction; "
-            "recorded in the database by file name.",
+            "recorded in the database by file name. Also dumps of `pg_dump`, plain or in the custom format, with or "
+            "without gzip; their owners are left out ([details](postgres.md#load-a-dump)).",
         ),
     ]
     init_command: Annotated[
@@ -157,9 +158,10 @@ class Secret(Strict):
         ),
     ]
     kind: Annotated[
-        Literal["random", "ec-p256"] | None,
+        Literal["random", "ec-p256", "provided"] | None,
         Field(
-            description="`random`: 32 characters. `ec-p256`: a private key in PEM form.",
+            description="`random`: 32 characters. `ec-p256`: a private key in PEM form. `provided`: never "
+            "generated; [you set it](secrets.md#provide-a-secret).",
             json_schema_extra={"x-default": "`random`"},
         ),
     ] = None
@@ -335,6 +337,13 @@ class Service(Strict):
     ]
     part_of: Annotated[
         str | None, Field(description="The service that this entry belongs to; see [Parts](#parts).")
+    ] = None
+    renamed_from: Annotated[
+        str | None,
+        Field(
+            description="Its first name, whose database, secrets and volumes it keeps; see [Rename a "
+            "service](mistakes.md#rename-a-service)."
+        ),
     ] = None
     copy_of: Annotated[
         str | None,
@@ -659,7 +668,8 @@ def default_database(service: str) -> str:
 
 def completed(name: str, service: Service) -> Service:
     """Return the entry with the defaults that depend on the service's name and on its other keys."""
-    module = name.replace("-", "_")
+    first = service.renamed_from or name
+    module = first.replace("-", "_")
     changes: dict[str, Any] = {}
     if service.autoscale is not None:
         # Ports, connections and servers in HAProxy are reserved for the maximum.
@@ -681,7 +691,7 @@ def completed(name: str, service: Service) -> Service:
         changes["timeout"] = service.timeout or schedules.DEFAULT_TIMEOUT
         changes["restart"] = "no"  # the next run is the schedule's
     if service.database and service.database.name is None:
-        changes["database"] = service.database.model_copy(update={"name": default_database(name)})
+        changes["database"] = service.database.model_copy(update={"name": default_database(first)})
     return service.model_copy(update=changes)
 
 

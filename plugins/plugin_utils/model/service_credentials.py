@@ -6,22 +6,23 @@ from __future__ import annotations
 
 from typing import Any
 
+from .catalog import Catalog
 from .service import Secret, Service
 from .service_names import internal_credentials, internal_token
 
 
-def secret_view(service: str, secret: Secret) -> dict[str, Any]:
+def secret_view(service: str, secret: Secret, catalog: Catalog) -> dict[str, Any]:
     """Return where the controller keeps a secret, and what it is; a part's are those of its parent."""
     if secret.public_of is not None:
         return {
             "name": secret.name,
-            "path": f"services/{secret.public_of}",
+            "path": catalog.secret_path(secret.public_of),
             "kind": "ec-p256",
             "public": True,
         }
     return {
         "name": secret.name,
-        "path": f"services/{service}/{secret.name}",
+        "path": catalog.secret_path(f"{service}/{secret.name}"),
         "kind": secret.kind or "random",
         "public": False,
     }

@@ -71,7 +71,9 @@ def has_same_user(service: Service) -> bool:
 
 def unix_user(name: str, service: Service) -> str:
     """Return the Unix user of an entry's processes."""
-    return f"svc-{service.part_of if has_same_user(service) else name}"
+    if service.part_of and not has_same_user(service):
+        return f"svc-{name}"
+    return f"svc-{service.renamed_from or service.part_of or name}"
 
 
 def build_user(name: str) -> str:

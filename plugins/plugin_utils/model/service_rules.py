@@ -15,6 +15,7 @@ from .catalog_values import HIGHEST_PORT
 from .copy_rules import check_allow_from, check_copies
 from .file_rules import check_file_paths, check_volumes
 from .inventory import Inventory
+from .names import SERVICE_NAME, SERVICE_NAME_LENGTH
 from .secret_references import referenced
 from .service import Service
 from .service_links import check_links
@@ -37,6 +38,7 @@ class Reserved:
 def check_services(catalog: Catalog, inventory: Inventory, reserved: Reserved, report: Report) -> None:
     """Check everything that concerns entries and hosts."""
     check_names(catalog, reserved.names, report)
+    check_first_names(catalog, report)
     check_ports(catalog, reserved.ports, report)
     check_hostnames(catalog, reserved.hostnames, report)
     check_routes(catalog, report)
@@ -68,6 +70,25 @@ def check_names(catalog: Catalog, reserved: Collection[str], report: Report) -> 
                     f"{shown(package)} belongs to a component of the platform, which installs it where it runs",
                     "remove it; services connect to the platform's component",
                 )
+
+
+def check_first_names(catalog: Catalog, report: Report) -> None:
+    """Refuse a `renamed_from` with which two entries would have the same secrets and Unix user."""
+    owners = {name: name for name in catalog.names}
+    for name, service in catalog.services.items():
+        first, where = service.renamed_from, catalog.where(name, "renamed_from")
+        if first is None or service.part_of:
+            continue
+        if not SERVICE_NAME.fullmatch(first) or len(first) > SERVICE_NAME_LENGTH:
+            report.refuse(
+                where, f"{shown(first)} is no name of a service", "write the name that it had first"
+            )
+        elif (other := owners.setdefault(first, name)) != name:
+            report.refuse(
+                where,
+                f"{other} would have the same secrets and Unix user",
+                f"remove {other}, or give it another name",
+            )
 
 
 def check_ports(catalog: Catalog, reserved: Mapping[int, str], report: Report) -> None:

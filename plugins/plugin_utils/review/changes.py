@@ -88,7 +88,9 @@ def _services(deployed: Mapping[str, Entry], wanted: Mapping[str, Entry]) -> Ite
             continue
         lost = _left_behind(deployed[former], entry, former != name)
         if lost:
-            yield Finding("danger", f"{name} would start without {listing(lost)}. {_keep(name, former, deployed)}")
+            yield Finding(
+                "danger", f"{name} would start without {listing(lost)}. {_keep(name, former, deployed)}"
+            )
         if lost or entry["renamed_from"]:
             renamed.add(former)
     if gone := set(removed) - renamed:

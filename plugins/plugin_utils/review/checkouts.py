@@ -31,7 +31,10 @@ def contains(folder: str, commit: Commit) -> bool:
     head = _head(repository) if repository else None
     if repository is None or head is None:
         return False
-    if head["id"] == commit["id"] or _git(repository, "merge-base", "--is-ancestor", "--", commit["id"], "HEAD")[0]:
+    if (
+        head["id"] == commit["id"]
+        or _git(repository, "merge-base", "--is-ancestor", "--", commit["id"], "HEAD")[0]
+    ):
         return True
     is_shallow = _git(repository, "rev-parse", "--is-shallow-repository")[1] == "true"
     return is_shallow and bool(head["time"] >= commit["time"])

@@ -63,8 +63,8 @@ def from_users(host: str, target: Mapping[str, Any], silent: Sequence[int]) -> I
     if silent:
         yield Finding(
             "notice",
-            f"{host}: {target['address']} does not answer this machine on port {_numbers(silent)}, where users connect. "
-            f"Next: allow that in {FIREWALLS}, or set platform_public_address",
+            f"{host}: {target['address']} does not answer this machine on port {_numbers(silent)}, where users "
+            f"connect. Next: allow that in {FIREWALLS}, or set platform_public_address",
         )
 
 

@@ -23,7 +23,9 @@ class Finding:
 
 def lines(findings: Iterable[Finding], *levels: Level) -> list[str]:
     """Return the findings of these levels as the lines of a list."""
-    return list(dict.fromkeys(f"- {found.text}" for level in levels for found in findings if found.level == level))
+    return list(
+        dict.fromkeys(f"- {found.text}" for level in levels for found in findings if found.level == level)
+    )
 
 
 def needs_confirmation(findings: Iterable[Finding], strict: bool) -> bool:

@@ -22,8 +22,8 @@ class Record:
     """What was deployed. Number 0: by a version that kept no record, so that only hosts and services are known.
 
     `settings`: digests of the last values of each, the present one last; empty for one that was removed. `partly`:
-    settings that only some hosts or components have got. `by`, `place`, `at`: who changed the record, from which folder,
-    and when, in seconds of time.time().
+    settings that only some hosts or components have got. `by`, `place`, `at`: who changed the record, from which
+    folder, and when, in seconds of time.time().
     """
 
     number: int = 0
@@ -124,7 +124,8 @@ def undeployed(record: Record, described: Mapping[str, Any]) -> list[str]:
     services = {
         SERVICE + name
         for name in (*record.services, *described["services"])
-        if record.services.get(name, {}).get("interface") != described["services"].get(name, {}).get("interface")
+        if record.services.get(name, {}).get("interface")
+        != described["services"].get(name, {}).get("interface")
     }
     return sorted({*settings, *services, *record.partly} - {"platform_previews", "platform_confirm_changes"})
 

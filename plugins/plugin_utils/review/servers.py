@@ -25,7 +25,9 @@ def of_system(host: str, facts: Facts, platform: Facts, period: tuple[float, flo
     """Yield the problems of any host. `period`: when the facts were read, by the controller's time.time()."""
     system, classes = facts["system"], platform["hosts"][host]["classes"]
     if (system["id"], system["version_id"]) != ("debian", "13"):
-        yield Finding("error", f"{host} runs {system['pretty_name'] or 'another system'}. Next: install Debian 13")
+        yield Finding(
+            "error", f"{host} runs {system['pretty_name'] or 'another system'}. Next: install Debian 13"
+        )
     elif not facts["systemd"]:
         yield Finding("error", f"{host} was not started by systemd. Next: use a server or a virtual machine")
     is_observer = platform["observability"] and "obs" in classes
@@ -34,7 +36,8 @@ def of_system(host: str, facts: Facts, platform: Facts, period: tuple[float, flo
         yield Finding("notice", f"{host} has {facts['memory_mib']} MiB of memory. Next: give it {fix}")
     if facts["free_mib"] < FREE_MIB:
         yield Finding(
-            "notice", f"{host} has {facts['free_mib']} MiB free in /var/lib. Next: make room (docs/disk-space.md)"
+            "notice",
+            f"{host} has {facts['free_mib']} MiB free in /var/lib. Next: make room (docs/disk-space.md)",
         )
     if (wrong := max(period[0] - facts["time"], facts["time"] - period[1])) > CLOCK_SECONDS:
         yield Finding(
@@ -80,7 +83,9 @@ def of_other_software(host: str, facts: Facts, platform: Facts) -> Iterator[Find
             continue
         addresses = {"", *(["127.0.0.1"] if port["local"] else view["server"]["addresses"].values())}
         for one in facts["listeners"]:
-            if (one["port"], one["protocol"]) == (port["port"], port["protocol"]) and one["address"] in addresses:
+            if (one["port"], one["protocol"]) == (port["port"], port["protocol"]) and one[
+                "address"
+            ] in addresses:
                 conflicts.setdefault((one["program"], one["unit"], port["for"]), set()).add(one["port"])
     for (program, unit, user), ports in conflicts.items():
         stop = f"systemctl disable --now {unit}" if unit else "stop it"

@@ -19,6 +19,11 @@ from .store import SecretError
 
 # The key may not list versions, or the store has none.
 WITHOUT_VERSIONS = (400, 403, 501)
+# ISO 8601, or as Tandem prints times. `fromisoformat` alone takes 04.05 for 04:00:00.05, and 04-05 for an offset.
+TIME = re.compile(
+    r"(?:(?:MON|TUE|WED|THU|FRI|SAT|SUN) )?(?P<time>\d{4}-?\d\d-?\d\d(?:[ T_-]\d\d(?P<minutes>:?\d\d"
+    r"(?::?\d\d(?:[.,]\d+)?)?)?)?) ?(?:UTC|Z|(?(minutes)(?P<offset>[+-]\d\d(?::?\d\d)?)))?"
+)
 
 
 @dataclass(frozen=True)
@@ -84,8 +89,9 @@ def _explained() -> Iterator[None]:
 
 def _seconds(text: str) -> float:
     """Return a time, by default in UTC, in seconds of time.time()."""
+    found = TIME.fullmatch(" ".join(text.upper().split()))
     try:
-        moment = datetime.fromisoformat(text)
+        moment = datetime.fromisoformat(found["time"] + (found["offset"] or "") if found else "")
     except ValueError:
         raise SecretError(
             f'{text!r} is not a time. Next: write it as "2026-12-31 23:59:59", in UTC'

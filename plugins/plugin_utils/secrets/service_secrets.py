@@ -28,14 +28,23 @@ def secret_name(services: Services, service: str, name: str) -> str:
         )
     if known[name]["public_of"] or known[name]["kind"] == "ec-p256":
         raise SecretError(f"{service}/{name} is a generated key. Next: rotate it with rotate_signing_key")
-    # Secrets of a part are those of its service.
-    return f"services/{entry['part_of'] or service}/{name}"
+    return _path(service, entry, name)
+
+
+def _path(service: str, entry: Mapping[str, Any], name: str) -> str:
+    """Return the path of a secret. That of a part is its service's, and a renamed service keeps its first name."""
+    return f"services/{entry.get('renamed_from') or entry['part_of'] or service}/{name}"
 
 
 def _entry(services: Services, service: str) -> Mapping[str, Any]:
-    if service not in services:
+    # Messages about the store have the first name.
+    renamed = (
+        entry for entry in services.values() if entry.get("renamed_from") == service and not entry["part_of"]
+    )
+    entry = services.get(service) or next(renamed, None)
+    if entry is None:
         raise SecretError(f"there is no service '{service}'. Services: {', '.join(sorted(services))}")
-    return services[service]
+    return entry
 
 
 def save(store: Store, name: str, file: Path) -> bool:
@@ -94,7 +103,7 @@ def listing(store: Store, services: Services, selected: str = "") -> list[str]:
 def _state(store: Store, services: Services, service: str, secret: Mapping[str, Any]) -> str:
     if secret["public_of"]:
         return f"public key of {secret['public_of']}"
-    changed = store.changed_at(f"services/{services[service]['part_of'] or service}/{secret['name']}")
+    changed = store.changed_at(_path(service, services[service], secret["name"]))
     if changed is None and secret["kind"] == PROVIDED:
         return f"missing. Next: tandem secrets set {service} {secret['name']}"
     if changed is None:

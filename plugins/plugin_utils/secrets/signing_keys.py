@@ -64,7 +64,8 @@ def secret_name(key: str, services: Mapping[str, Any]) -> str:
     if key not in keys:
         fix = did_you_mean(key, keys, f"write SERVICE/SECRET, one of {listing(keys)}" if keys else "")
         raise SecretError(f"'{key}' is no key of the catalog (kind: {KIND}). Next: {fix}")
-    return f"services/{key}"
+    service, _, name = key.partition("/")
+    return f"services/{services[service].get('renamed_from') or service}/{name}"
 
 
 @dataclass(frozen=True)

@@ -53,6 +53,9 @@ class Store:
         Raises `SecretError`.
         """
         path = self._path(name)
+        if kind == PROVIDED:
+            self.ensure(name, kind)
+            kind = "random"
         if kind not in KINDS:
             raise SecretError(f"secret {name}: kind must be one of {', '.join(KINDS)}, not '{kind}'")
         try:

@@ -22,7 +22,7 @@ def secrets_view(model: Model) -> list[dict[str, Any]]:
     kinds |= {name: "random" for component in model.components for name in component.passwords(model)}
     for name, service in model.catalog.services.items():
         kinds |= {secret["path"]: secret["kind"] for secret in _credentials(name, service, model)}
-    tokens = gateway_view(model.platform.gateway)["tokens"] or {"secrets": []}
+    tokens = gateway_view(model.platform.gateway, model.catalog.secret_path)["tokens"] or {"secrets": []}
     kinds |= dict.fromkeys(tokens["secrets"], KEY)
     kinds |= {client["secret"]: "random" for client in api_clients(model.platform.gateway)}
     if model.platform.acme is not None:
@@ -38,4 +38,7 @@ def secrets_view(model: Model) -> list[dict[str, Any]]:
 
 def _credentials(name: str, service: Service, model: Model) -> list[dict[str, Any]]:
     owner = service.part_of or name
-    return [*(secret_view(owner, secret) for secret in service.secrets), *internal_tokens(name, service)]
+    return [
+        *(secret_view(owner, secret, model.catalog) for secret in service.secrets),
+        *internal_tokens(name, service),
+    ]

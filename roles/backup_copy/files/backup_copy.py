@@ -12,6 +12,7 @@ are the secret store, and the id of the platform.
 import argparse
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -60,6 +61,11 @@ PARTS = 28
 KEEP = ("--keep-within=1d", "--keep-within-daily=7d")
 
 Snapshot = Mapping[str, Any]  # as restic lists it
+# ISO 8601, or as Tandem prints times. `fromisoformat` alone takes 04.05 for 04:00:00.05, and 04-05 for an offset.
+TIME = re.compile(
+    r"(?:(?:MON|TUE|WED|THU|FRI|SAT|SUN) )?(?P<time>\d{4}-?\d\d-?\d\d(?:[ T_-]\d\d(?P<minutes>:?\d\d"
+    r"(?::?\d\d(?:[.,]\d+)?)?)?)?) ?(?:UTC|Z|(?(minutes)(?P<offset>[+-]\d\d(?::?\d\d)?)))?"
+)
 
 
 class Failed(Exception):
@@ -381,8 +387,9 @@ def place(store: Store, folder: str, wanted: Mapping[str, Version]) -> None:
 
 def utc(text: str) -> str:
     """Return a moment in UTC. Raises `Failed`."""
+    found = TIME.fullmatch(" ".join(text.upper().split()))
     try:
-        moment = datetime.fromisoformat(text)
+        moment = datetime.fromisoformat(found["time"] + (found["offset"] or "") if found else "")
     except ValueError:
         raise Failed(f'{text!r} is not a time. Write it as "2026-12-31 23:59:59", in UTC') from None
     moment = moment.replace(tzinfo=moment.tzinfo or UTC).astimezone(UTC)

@@ -1,6 +1,8 @@
 ---
 service_list: []
 service_others: []
+# Remove former services that are in the way of new ones.
+service_replaces: false
 service_deployed_revisions: {}
 service_releases: {}
 service_deployment: {}

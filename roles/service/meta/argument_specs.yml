@@ -27,6 +27,10 @@ argument_specs:
         type: list
         elements: dict
         default: []
+      service_replaces:
+        description: Before new instances start, remove the unlisted services of the host that have one of their ports or Unix users.
+        type: bool
+        default: false
       service_deployed_revisions: &deployed
         description: The deployed revisions of C(service_others), from M(tandem.platform.service_status).
         type: dict

@@ -6,7 +6,7 @@ import subprocess
 import pytest
 from click.testing import CliRunner
 
-from tandem_cli import commands, running
+from tandem_cli import commands, hosts, running
 
 
 class Playbook:
@@ -26,6 +26,7 @@ def run(monkeypatch, tmp_path):
     """Run a command of `tandem` without a playbook."""
     monkeypatch.setattr(subprocess, "Popen", Playbook)
     monkeypatch.setattr(running, "read", lambda *_: None)
+    monkeypatch.setattr(hosts, "ssh", lambda *_: None)
     monkeypatch.setattr(signal, "signal", lambda *_: None)
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
     monkeypatch.chdir(tmp_path)

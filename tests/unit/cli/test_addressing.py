@@ -52,7 +52,11 @@ def rented(monkeypatch):
     connected = {"10.0.0.2", "10.0.0.3"}
 
     def ssh(host, user, command):
-        return "AAAA+/=" if command == addressing.OWN_KEY else "\n".join(connected & set(re.findall(r"[\d.]+", command)))
+        return (
+            "AAAA+/="
+            if command == addressing.OWN_KEY
+            else "\n".join(connected & set(re.findall(r"[\d.]+", command)))
+        )
 
     monkeypatch.setattr(new, "own_addresses", lambda hosts: [])
     monkeypatch.setattr(hosts, "server_of", lambda host, user: servers.get(host))

@@ -3,7 +3,7 @@
 import pytest
 import yaml
 
-from tandem_cli import hosts, new
+from tandem_cli import new
 from tests.unit.cli.conftest import Playbook
 
 ONE = ("--name=shop.example.org", "--hosts=192.0.2.1", "--app=", "--operators=192.0.2.0/24")
@@ -19,7 +19,6 @@ THREE = (
 def shop(run, tmp_path, monkeypatch):
     """The inventory of one host, with the platform's settings as their first value."""
     monkeypatch.setattr(new, "own_addresses", lambda hosts: [])
-    monkeypatch.setattr(hosts, "server_of", lambda host, user: None)
     assert run("new", ".", *ONE).exit_code == 0
     return tmp_path / "inventory"
 

@@ -23,7 +23,6 @@ PLATFORM = "inventory/group_vars/all/platform.yml"
 @pytest.fixture(autouse=True)
 def _network(monkeypatch):
     monkeypatch.setattr(new, "own_addresses", lambda hosts: ["192.0.2.77"])
-    monkeypatch.setattr(hosts, "server_of", lambda host, user: None)
 
 
 @pytest.fixture
@@ -112,7 +111,9 @@ def test_memory_decides_about_metrics_and_logs(
 ):
     asked = []
     servers = {host: hosts.Server(mib, [host], host) for host, mib in memory.items()}
-    monkeypatch.setattr(hosts, "server_of", lambda host, user: asked.append((host, user)) or servers.get(host))
+    monkeypatch.setattr(
+        hosts, "server_of", lambda host, user: asked.append((host, user)) or servers.get(host)
+    )
     words = [ANSWERS[0], f"--hosts={' '.join(memory) or '192.0.2.1'}", "--app=", *options]
     first = shop(*words)
     assert first.exit_code == 0 and said in first.output

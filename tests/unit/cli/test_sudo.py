@@ -20,7 +20,9 @@ def passwords(run, monkeypatch):
 
     class Playbook:
         def __init__(self, command, env, pass_fds):
-            files = [Path(word.partition("=")[2]) for word in command if word.startswith("--become-password-file")]
+            files = [
+                Path(word.partition("=")[2]) for word in command if word.startswith("--become-password-file")
+            ]
             assert all(stat.S_IMODE(file.stat().st_mode) == 0o600 for file in files)
             assert "dummy password" not in str([command, env])
             found.append(files[0].read_text() if files else None)

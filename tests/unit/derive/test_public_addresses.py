@@ -7,7 +7,11 @@ PUBLIC, PRIVATE, EDGE = "192.0.2.1", "10.1.0.11", "msk-edge1"
 
 @pytest.fixture
 def rented(case):
-    case.hosts[EDGE] |= {"ansible_host": PUBLIC, "platform_address": PRIVATE, "platform_public_address": PUBLIC}
+    case.hosts[EDGE] |= {
+        "ansible_host": PUBLIC,
+        "platform_address": PRIVATE,
+        "platform_public_address": PUBLIC,
+    }
     case.platform["platform_dns"] = {"zones": ["example.org"]}
     return case
 
@@ -21,16 +25,23 @@ def test_who_uses_which_address(rented, nat, second):
         assert (server["address"], server["public_address"]) == (PRIVATE, second)
     assert view["dns"]["names"][0]["sites"]["msk"]["ipv4"] == [PUBLIC]
     assert f"ns-{EDGE}.example.org. A {PUBLIC}" in platform["dns_delegation"]
-    assert {request["address"] for request in platform["smoke_requests"] if request["host"] == EDGE} == {PUBLIC}
+    assert {request["address"] for request in platform["smoke_requests"] if request["host"] == EDGE} == {
+        PUBLIC
+    }
     assert PUBLIC in platform["public_addresses"]["shop.example.org"]
-    assert PUBLIC not in str([platform["views"]["msk-app1"][key] for key in ("etc_hosts", "firewall", "haproxy")])
+    assert PUBLIC not in str(
+        [platform["views"]["msk-app1"][key] for key in ("etc_hosts", "firewall", "haproxy")]
+    )
     assert not [notice for notice in platform["notices"] if "private" in notice]
 
 
 @pytest.mark.parametrize(("public", "is_noted"), [(None, True), (PRIVATE, False)])
 def test_an_edge_with_only_its_private_address_gets_a_notice(rented, public, is_noted):
     rented.hosts[EDGE]["platform_public_address"] = public
-    assert any(f"platform_public_address to {PUBLIC}" in text for text in rented.platform_views["notices"]) == is_noted
+    assert (
+        any(f"platform_public_address to {PUBLIC}" in text for text in rented.platform_views["notices"])
+        == is_noted
+    )
 
 
 @pytest.mark.parametrize(

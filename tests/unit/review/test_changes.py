@@ -173,7 +173,9 @@ def test_the_record_has_no_values(case):
 def test_the_newest_record_counts(case):
     first = deploy(case)
     second = replace(first, number=2, hosts=["other"])
-    assert record.newest([first.plain(), {"hosts": [], "services": {}}, second.plain() | {"later": 1}]) == second
+    assert (
+        record.newest([first.plain(), {"hosts": [], "services": {}}, second.plain() | {"later": 1}]) == second
+    )
 
 
 def test_hosts_of_earlier_versions_tell_their_services(case, tmp_path, monkeypatch):
@@ -187,7 +189,9 @@ def test_hosts_of_earlier_versions_tell_their_services(case, tmp_path, monkeypat
         (tmp_path / name).mkdir()
         (tmp_path / name / "manifest.json").write_text(text)
     hosts = tmp_path / "hosts"
-    hosts.write_text("# own lines go into base_etc_hosts_extra\n127.0.0.1 localhost\n10.1.0.9 old.example.org old\n")
+    hosts.write_text(
+        "# own lines go into base_etc_hosts_extra\n127.0.0.1 localhost\n10.1.0.9 old.example.org old\n"
+    )
     before = record.newest([deployment_record.read(tmp_path / "deployed.json", hosts)])
     (_, missing), (_, renamed) = found(case, before)
     assert "lacks old," in missing

@@ -18,7 +18,9 @@ PLAYBOOK = [
     {
         "hosts": "platform",
         "gather_facts": False,
-        "tasks": [{"tandem.platform.review": {"assume_yes": "{{ assume_yes | default(false) }}"}, "run_once": True}],
+        "tasks": [
+            {"tandem.platform.review": {"assume_yes": "{{ assume_yes | default(false) }}"}, "run_once": True}
+        ],
     },
 ]
 ENVIRONMENT = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")}
@@ -32,7 +34,11 @@ def command(tmp_path):
     (tmp_path / "review.yml").write_text(yaml.safe_dump(PLAYBOOK))
 
     def made(deployed, new=False, **variables):
-        given = {"platform_project_dir": str(ROOT), "secret_copy": {"new": new, "deployed": deployed}, **variables}
+        given = {
+            "platform_project_dir": str(ROOT),
+            "secret_copy": {"new": new, "deployed": deployed},
+            **variables,
+        }
         ansible = [sys.executable, "-m", "ansible", "playbook"]
         return [*ansible, f"-i{inventory}", f"-e{json.dumps(given)}", str(tmp_path / "review.yml")]
 
@@ -54,7 +60,12 @@ def run(words):
         ({"hosts": ["gone"]}, {}, False, "The inventory lacks gone"),
         ({"hosts": ["gone"]}, {"assume_yes": True}, True, "The inventory lacks gone"),
         ({"hosts": ["db"]}, {"base_etc_hosts_extra": ["192.0.2.9 db.example.org db"]}, True, "ok="),
-        ({}, {"assume_yes": True, "examined": {"findings": [{"level": "error", "text": "Ubuntu"}]}}, False, "Ubuntu"),
+        (
+            {},
+            {"assume_yes": True, "examined": {"findings": [{"level": "error", "text": "Ubuntu"}]}},
+            False,
+            "Ubuntu",
+        ),
     ],
 )
 def test_without_a_terminal(command, deployed, variables, continues, said):
@@ -67,7 +78,9 @@ def test_check_mode_says_that_a_deployment_asks(command):
     assert done and "A deployment asks" in output, output
 
 
-@pytest.mark.parametrize(("fingerprint", "continues"), [("abc", False), ("", True)], ids=["copied", "restored"])
+@pytest.mark.parametrize(
+    ("fingerprint", "continues"), [("abc", False), ("", True)], ids=["copied", "restored"]
+)
 def test_a_store_that_no_host_knows(command, tmp_path, fingerprint, continues):
     (tmp_path / ".secrets").mkdir()
     (tmp_path / ".secrets/.published.json").write_text(json.dumps({"version": 3, "fingerprint": fingerprint}))

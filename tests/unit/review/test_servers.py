@@ -35,7 +35,10 @@ def examined(case, host, **changed):
         "time": 1005,
         **changed,
     }
-    found = [*servers.of_system(host, facts, platform, (1000, 1010)), *servers.of_other_software(host, facts, platform)]
+    found = [
+        *servers.of_system(host, facts, platform, (1000, 1010)),
+        *servers.of_other_software(host, facts, platform),
+    ]
     return [(one.level, one.text) for one in found]
 
 
@@ -48,19 +51,39 @@ def test_an_empty_server_has_no_problems(case, host):
 @pytest.mark.parametrize(
     ("host", "facts", "level", "said"),
     [
-        (APP, {"system": {"id": "ubuntu", "version_id": "24.04", "pretty_name": "Ubuntu"}}, "error", "runs Ubuntu"),
+        (
+            APP,
+            {"system": {"id": "ubuntu", "version_id": "24.04", "pretty_name": "Ubuntu"}},
+            "error",
+            "runs Ubuntu",
+        ),
         (APP, {"systemd": False}, "error", "not started by systemd"),
         (APP, {"memory_mib": 470}, "notice", "470 MiB of memory"),
         (APP, {"free_mib": 900}, "notice", "900 MiB free"),
         (APP, {"time": 700}, "notice", "differ by 300 s"),
-        (APP, {"addresses": ["172.31.0.5"]}, "error", "platform_public_address: 10.1.0.21, platform_nat: true"),
+        (
+            APP,
+            {"addresses": ["172.31.0.5"]},
+            "error",
+            "platform_public_address: 10.1.0.21, platform_nat: true",
+        ),
         (APP, {"firewalls": ["ufw"]}, "notice", "ufw disable"),
         (APP, {"docker": True}, "notice", "runs containers"),
         (APP, {"listeners": [listener(5001, "node", "127.0.0.1")]}, "error", "the service users needs"),
         (APP, {"listeners": [listener(25, "postfix")]}, "question", "would close port 25 (postfix)"),
-        (EDGE, {"listeners": [listener(80, "apache2"), listener(443, "apache2")]}, "error", "apache2 listens on port 80, 443"),
+        (
+            EDGE,
+            {"listeners": [listener(80, "apache2"), listener(443, "apache2")]},
+            "error",
+            "apache2 listens on port 80, 443",
+        ),
         (EDGE, {"own_files": {"NGINX": ["/etc/nginx/sites-enabled/blog"]}}, "danger", "sites-enabled/blog"),
-        (DATA, {"clusters": [{"folder": "/etc/postgresql/17/main", "port": 5432}]}, "error", "its own Postgres"),
+        (
+            DATA,
+            {"clusters": [{"folder": "/etc/postgresql/17/main", "port": 5432}]},
+            "error",
+            "its own Postgres",
+        ),
     ],
 )
 def test_each_problem_is_named_with_its_fix(case, host, facts, level, said):
@@ -69,7 +92,9 @@ def test_each_problem_is_named_with_its_fix(case, host, facts, level, said):
 
 
 def test_what_does_not_conflict_is_left_alone(case):
-    case.platform["platform_firewall"]["allow"] = [{"port": 25, "networks": ["0.0.0.0/0"], "groups": ["data"]}]
+    case.platform["platform_firewall"]["allow"] = [
+        {"port": 25, "networks": ["0.0.0.0/0"], "groups": ["data"]}
+    ]
     others = [listener(25, "postfix"), listener(5433, "postgres", "127.0.0.1"), listener(80, "nginx", "::1")]
     clusters = [{"folder": "/etc/postgresql/17/main", "port": 5499}]
     assert examined(case, DATA, listeners=others, clusters=clusters) == []
@@ -113,7 +138,10 @@ def test_a_refused_connection_reaches_the_host_and_a_dropped_one_does_not(monkey
     with socket.create_server(("127.0.0.1", 0)) as server:
         closed = server.getsockname()[1]
     # The kernel drops connections when the queue of a listener is full.
-    with socket.create_server(("127.0.0.1", 0), backlog=0) as full, socket.create_connection(full.getsockname()):
+    with (
+        socket.create_server(("127.0.0.1", 0), backlog=0) as full,
+        socket.create_connection(full.getsockname()),
+    ):
         port = full.getsockname()[1]
         assert examination.silent({"a": {"address": "127.0.0.1", "ports": [closed, port]}}) == {"a": [port]}
 

@@ -65,7 +65,6 @@ def assert_accepts_cookies(connection, headers=""):
 
 
 def test_gunicorn(tmp_path):
-    pytest.importorskip("gunicorn")
     (tmp_path / "conf.py").write_text(
         render("service", "gunicorn.conf.py.j2", service=view(bind="127.0.0.1"), ansible_managed="")
     )
@@ -75,8 +74,6 @@ def test_gunicorn(tmp_path):
 
 @pytest.mark.parametrize("headers", ["", WEBSOCKET], ids=["request", "websocket"])
 def test_uvicorn(tmp_path, headers):
-    pytest.importorskip("uvicorn")
-    pytest.importorskip("websockets")
     command = ["uvicorn", "web:asgi", "--port", "${PORT}", "--http", "h11", "--lifespan", "off"]
     environment = inputs(command=command, wsgi=None).environment()
     with server(tmp_path, [sys.executable, "-m", *command], environment) as connection:
