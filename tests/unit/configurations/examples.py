@@ -245,6 +245,7 @@ EXAMPLES = {
     "Previews.calls": [{}],
     "Service.part_of": other_service,
     "Service.copy_of": other_service,
+    "Service.renamed_from": lambda maker: f"old-{maker.service[:10]}",
     "Service.calls": lambda maker: [other_service(maker)],
     "Service.depends_on": lambda maker: [maker.random.choice(["postgres", "rabbitmq", other_service(maker)])],
     "Service.hostnames": hostnames,

@@ -17,7 +17,7 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.model.settings imp
 from pydantic import BaseModel
 
 from tests.unit.configurations.example import PREFIX, Example
-from tests.unit.configurations.examples import EXAMPLES, PROGRAMS, event, port
+from tests.unit.configurations.examples import EXAMPLES, PROGRAMS, event, hostnames, port
 from tests.unit.configurations.project import DOMAINS
 from tests.unit.configurations.repair import repaired
 from tests.unit.configurations.topology import Topology
@@ -97,6 +97,8 @@ class Maker:
             }
         if entry.keys() & OF_ROUTES:
             entry = {"port": port(self), "routes": ["/own/"], **entry}
+        if "allow_from" in entry:
+            entry = {"port": port(self), "routes": ["/own/"], "hostnames": hostnames(self), **entry}
         if "uploads" in entry:
             entry["volumes"] = [*entry.get("volumes", []), f"/srv/{self.service}:media"]
         if "command" in entry and self.random.random() < 0.3:

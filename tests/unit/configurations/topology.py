@@ -74,6 +74,9 @@ class Topology:
         self.hosts[name] = {key: f"10.{number}.0.{last}", "platform_site": site}
         if self.random.random() < 0.3:
             self.hosts[name]["platform_address6"] = f"fd0{number}::{last}"
+        if self.random.random() < 0.3:
+            nat = self.random.random() < 0.5
+            self.hosts[name] |= {"platform_public_address": f"203.0.{number}.{last}", "platform_nat": nat}
         if "edge" in classes and self.ingress:
             self.hosts[name]["platform_ingress_haproxy_address"] = f"10.{number}.1.{last}"
         for group in ("platform", *classes):

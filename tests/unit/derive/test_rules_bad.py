@@ -56,7 +56,7 @@ s3("s3_secret_in_the_inventory", "secret_key", "unknown key", "remove it", "x")
 # Unknown keys and wrong types
 
 entry("unknown_key", "services.users.prot", "unknown key", "write port", prot=1)
-entry("unknown_key_far_from_all", "services.users.zzz", "unknown key", "known here: app, autoscale", zzz=1)
+entry("unknown_key_far_from_all", "services.users.zzz", "unknown key", "app, autoscale", zzz=1)
 entry(
     "unknown_nested_key",
     "services.users.limits.memroy",

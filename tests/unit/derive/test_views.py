@@ -38,6 +38,7 @@ def test_top_level_keys(case):
         "exporters",
         "firewall",
         "isolation",
+        "server",
         "packages",
         "restic",
         "backup_copy",
@@ -52,6 +53,7 @@ def test_hosts(case):
         "site": "msk",
         "address": "10.1.0.11",
         "address6": "fd01::11",
+        "public_address": "10.1.0.11",
         "fqdn": "msk-edge1.example.org",
         "classes": ["edge"],
     }
@@ -788,6 +790,7 @@ def test_nginx(case):
     assert view(case, "msk-edge1")["nginx"] == {
         "address": "10.1.0.11",
         "address6": "fd01::11",
+        "public_address": None,
         "public_names": ["shop.example.org"],
         "http_port": 80,
         "https_port": 443,
