@@ -46,7 +46,8 @@ INCLUDES = ("ansible.builtin.include_role", "ansible.builtin.include_tasks")
 # Results of modules that decide what is placed later.
 RESULTS = {
     "host_state": {"last_deployments": {}},
-    "secret_copy": {"seen": {}},
+    "secret_copy": {"seen": {}, "new": True, "deployed": {}},
+    "reviewed": {"record": {"number": 1}},
     "secret_store": {"fetched": False},
     "previews_seen": {"records": []},
     "victorialogs_program": {"source": "package"},
