@@ -43,19 +43,18 @@ def edge(host: str, platform: Mapping[str, Any]) -> Targets:
 
 def between_hosts(host: str, targets: Targets, silent: Mapping[str, Sequence[int]]) -> Iterator[Finding]:
     """Yield the hosts that this one can't reach."""
+    cut_off = [other for other, ports in silent.items() if len(ports) == len(targets[other]["ports"]) > 1]
+    if cut_off:
+        places = listing(f"{other} at {targets[other]['address']}" for other in cut_off)
+        yield Finding(
+            "danger",
+            f"{host} can't reach {places}. Next: connect their networks, correct platform_address, or allow the hosts "
+            "in the firewalls of the servers and of their providers (docs/ports.md)",
+        )
     for other, ports in silent.items():
-        address = targets[other]["address"]
-        if len(ports) == len(targets[other]["ports"]) > 1:
-            yield Finding(
-                "danger",
-                f"{host} can't reach {other} at {address}. Next: connect their networks, or correct platform_address "
-                f"of {other}; allow the other hosts in {FIREWALLS} (docs/ports.md)",
-            )
-        else:
-            yield Finding(
-                "notice",
-                f"{host} can't reach {other} at {address}, port {_numbers(ports)}. Next: allow that in {FIREWALLS}",
-            )
+        if other not in cut_off:
+            place = f"{other} at {targets[other]['address']}, port {_numbers(ports)}"
+            yield Finding("notice", f"{host} can't reach {place}. Next: allow that in {FIREWALLS}")
 
 
 def from_users(host: str, target: Mapping[str, Any], silent: Sequence[int]) -> Iterator[Finding]:

@@ -8,6 +8,5 @@
 
 - name: Copy /etc
   ansible.builtin.command:
-    argv: [cp, --archive, --update=none, --verbose, /etc, /var/backups/tandem]
-  register: __base_copied
-  changed_when: __base_copied.stdout | length > 0
+    argv: [cp, --archive, --update=none, /etc, /var/backups/tandem]
+  changed_when: true
