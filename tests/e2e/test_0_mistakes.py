@@ -114,6 +114,18 @@ def test_a_replaced_key_changes_nothing(lab, team):
     assert key.exists()
 
 
+def test_the_host_accepts_rotated_keys(lab, team, moment):
+    """The next test restores a backup from before."""
+    ann, bob = team
+    keys, before = ("ca/ca.key", "pgbackrest/cipher_pass"), ann.secrets()
+    ann.tandem("secrets", "rotate", "ca", "backups")
+    after = ann.secrets()
+    assert [name for name in keys if after[name] == before[name]] == []
+    assert [name for name in after if name.endswith((".next", ".previous"))] == []
+    assert "has another" not in bob.tandem("deploy", "notes").shown
+    assert bob.secrets() == after
+
+
 def test_the_database_is_restored_to_a_moment_before(lab, team, moment):
     ann, _ = team
     assert json.loads(ask(lab)) == []
