@@ -6,7 +6,7 @@ __service_released: >-
 
 # Leases and the record of migrations must not depend on the release's own driver: many releases have none.
 __service_lease_packages: >-
-  {{ ['python3-psycopg2'] if service_list | map(attribute='lease', default=none) | select | list
+  {{ ['python3-psycopg2'] if service_list | map(attribute='lease', default='') | select | list
      or service_list | selectattr('database') | list else [] }}
 
 __service_release_packages: "{{ __service_released | map('extract', service_releases) | map(attribute='packages', default=[]) | flatten }}"
@@ -14,7 +14,7 @@ __service_release_packages: "{{ __service_released | map('extract', service_rele
 # Services accept internal calls without a token until this file exists.
 __service_token_marker: /etc/tandem/internal_tokens_required
 
-__service_autoscaled: "{{ service_list | map(attribute='autoscale', default=none) | select | list | length > 0 }}"
+__service_autoscaled: "{{ service_list | map(attribute='autoscale', default='') | select | list | length > 0 }}"
 __service_autoscale_seconds: 12
 
 # After this time, the checks of all callers have failed (or succeeded) often enough. Checks are spread, so a second is added.
