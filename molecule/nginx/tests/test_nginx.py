@@ -302,7 +302,7 @@ def test_the_origin_of_kept_answers_does_not_know_who_asks(host: Any) -> None:
     answer = ask(host, f"{SHOP}/products/anonymous", "--request GET", "--data secret=1", *who)
     seen = {name.lower() for name in answer.json["headers"]}
     platform = {"host", "x-request-id", "x-forwarded-for", "x-forwarded-proto", "x-forwarded-host"}
-    assert seen == platform
+    assert seen == {*platform, "x-tandem-log"}
     assert answer.json["received"] == 0
 
 
@@ -532,12 +532,11 @@ def test_files_for_browsers(host: Any) -> None:
 @pytest.mark.parametrize(
     "path", ["shop/app.00000000.js", "shop/manifest.json", "shop/", "shop", "", "other/app.e68904c2.js"]
 )
-def test_unknown_files_ask_no_service(host: Any, path: str) -> None:
+def test_unknown_files_are_those_of_the_service(host: Any, path: str) -> None:
     answer = ask(host, f"{SHOP}/static/{path}")
-    assert answer.status == 404
-    assert answer.headers["cache-control"] == "no-store"
-    assert answer.json["title"] == "Not Found"
-    assert "upstream" not in answer.headers["server-timing"]
+    assert answer.status == 200
+    assert reached_router(answer)
+    assert "immutable" not in answer.headers.get("cache-control", "")
 
 
 def test_files_can_only_be_read(host: Any) -> None:
@@ -550,7 +549,7 @@ def test_files_can_only_be_read(host: Any) -> None:
 
 @pytest.mark.parametrize(("language", "title"), [("", "Not found"), (RUSSIAN, "найдено")])
 def test_browsers_get_pages_in_their_language(host: Any, language: str, title: str) -> None:
-    answer = ask(host, f"{SHOP}/static/nothing", BROWSER, language)
+    answer = ask(host, f"{SHOP}/.well-known/tandem/errors/nothing", BROWSER, language)
     assert answer.headers["content-type"] == "text/html; charset=utf-8"
     assert f"{title}</h1>" in answer.body
     assert f'<html lang="{"ru" if language else "en"}">' in answer.body
