@@ -104,5 +104,6 @@ def _read(url: str, page: str, context: ssl.SSLContext) -> tuple[bytes, str]:
         login = login or (known and f"{known[0]}:{known[2]}")
     if login:
         request.add_unredirected_header("Authorization", f"Basic {base64.b64encode(login.encode()).decode()}")
+    # S310: the same address as above; urllib follows no redirect to a file.
     with urllib.request.urlopen(request, timeout=TIMEOUT_SECONDS, context=context) as answer:  # noqa: S310
         return answer.read(), answer.geturl()
