@@ -11,15 +11,23 @@ from typing import Any
 from ..model.networks import INTERNET, METADATA, PRIVATE, Destination, parsed
 
 MOST_LINES = 20
+REFUSED, ALLOWED = "refused", "platform_firewall.isolation would refuse"
+Connection = Mapping[str, Any]
 
 
-def lines(found: Mapping[str, Iterable[Mapping[str, Any]]], network: Mapping[str, Any]) -> Iterator[str]:
-    """Return a line for each kind of connection, the most frequent first.
-
-    `found`: by host; `network`: the derived view.
-    """
-    numbers: dict[tuple[str, str, int], int] = {}
+def sections(found: Mapping[str, Iterable[Connection]], network: Mapping[str, Any]) -> dict[str, list[str]]:
+    """Return the lines by what happens to the connections. `found`: by host; `network`: the derived view."""
+    groups: dict[str, list[Connection]] = {REFUSED: [], ALLOWED: []}
     for item in (item for connections in found.values() for item in connections):
+        is_refused = network["isolation"] or item["user"] in network["isolated"]
+        groups[REFUSED if is_refused else ALLOWED].append(item)
+    return {heading: list(_lines(items, network)) for heading, items in groups.items() if items}
+
+
+def _lines(found: Iterable[Connection], network: Mapping[str, Any]) -> Iterator[str]:
+    """Return a line for each kind of connection, the most frequent first."""
+    numbers: dict[tuple[str, str, int], int] = {}
+    for item in found:
         kind = (str(item["user"]).removeprefix("svc-"), item["address"], item["port"])
         numbers[kind] = numbers.get(kind, 0) + item["number"]
     most = sorted(numbers.items(), key=lambda item: (-item[1], item[0]))[:MOST_LINES]

@@ -235,11 +235,8 @@ def _updates(made: Report, found: Mapping[str, Status]) -> None:
 
 def _connections(made: Report, found: Mapping[str, Status], network: Mapping[str, Any]) -> None:
     """List what no catalog entry allows. It is no problem: services may try more than they need."""
-    told = list(connections.lines(dict(_told(found, "connections")), network))
-    if told:
-        made.say(
-            "connections", "refused" if network["isolation"] else "platform_firewall.isolation would refuse"
-        )
+    for heading, told in connections.sections(dict(_told(found, "connections")), network).items():
+        made.say("connections", heading)
         for line in told:
             made.say("", line)
 

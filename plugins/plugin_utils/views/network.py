@@ -68,6 +68,7 @@ def network_view(model: Model) -> dict[str, Any]:
     targets = _targets(model)
     return {
         "isolation": model.platform.firewall.isolation,
+        "isolated": _isolated_users(model),
         "connections": {
             name: ", ".join(dict.fromkeys(target.name for target in _allowed(name, service, targets, model)))
             for name, service in model.catalog.services.items()
@@ -88,12 +89,7 @@ def isolation_view(host: Host, model: Model) -> dict[str, Any]:
         f"{address}" for other in model.inventory.hosts.values() for address in _addresses(other, model)
     ]
     guarded = parsed([*METADATA, *LOOPBACK, *platform])
-    isolated = {
-        user
-        for name, service in model.catalog.services.items()
-        if is_isolated(name, model.catalog)
-        for user in (unix_user(name, service), build_user(name))
-    }
+    isolated = _isolated_users(model)
     return {
         "enforced": model.platform.firewall.isolation,
         "guarded": _by_version(guarded),
@@ -109,6 +105,16 @@ def isolation_view(host: Host, model: Model) -> dict[str, Any]:
             for user, allowed in _by_user(host, targets, model).items()
         ],
     }
+
+
+def _isolated_users(model: Model) -> list[str]:
+    """Return the Unix users that are isolated whatever the platform's setting is."""
+    return [
+        user
+        for name, service in model.catalog.services.items()
+        if is_isolated(name, model.catalog)
+        for user in (unix_user(name, service), build_user(name))
+    ]
 
 
 def _by_user(host: Host, targets: dict[str, Target], model: Model) -> dict[str, list[Target]]:

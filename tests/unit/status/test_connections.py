@@ -35,11 +35,24 @@ def test_the_key(network, address, port, key):
 def test_the_numbers_of_all_hosts_are_one_line(network):
     seen = {"user": "svc-digest", "address": "203.0.113.9", "protocol": "tcp", "port": 443, "number": 2}
     found = {"msk-app1": [seen], "spb-app1": [seen]}
-    assert list(connections.lines(found, network)) == [
-        "digest to 203.0.113.9:443 (4 times); to allow it: connects: [internet]"
-    ]
+    (lines,) = connections.sections(found, network).values()
+    assert lines == ["digest to 203.0.113.9:443 (4 times); to allow it: connects: [internet]"]
     many = {"msk-app1": [seen | {"port": port} for port in range(100, 130)]}
-    assert list(connections.lines(many, network))[-1] == "and 10 more"
+    (lines,) = connections.sections(many, network).values()
+    assert lines[-1] == "and 10 more"
+
+
+def test_those_of_an_isolated_service_are_refused_on_a_platform_without_isolation():
+    case = Case().was_deployed()
+    case.platform["platform_firewall"] = {**case.platform["platform_firewall"], "isolation": False}
+    case.services["users"]["isolated"] = True
+    seen = {"address": "203.0.113.9", "protocol": "tcp", "port": 443, "number": 1}
+    found = {"msk-app1": [seen | {"user": "svc-users"}, seen | {"user": "svc-digest"}]}
+    shown = connections.sections(found, case.platform_views["network"])
+    assert {heading: [line.split()[0] for line in lines] for heading, lines in shown.items()} == {
+        "refused": ["users"],
+        "platform_firewall.isolation would refuse": ["digest"],
+    }
 
 
 def test_the_key_with_variables_of_ansible(network):
