@@ -23,7 +23,6 @@ OPTIONAL = [
     "keepalived",
     "pebble",  # an ACME server for tests
     "python3-yaml",
-    "rclone",
     "restic",
     "restic-rest-server",
     "systemd-timesyncd",
