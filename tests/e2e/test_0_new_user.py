@@ -194,7 +194,7 @@ def test_the_entries_of_the_page(lab, user, platform):
     entries = [yaml.safe_load(text) for section in sections for text in code_blocks(PAGE, section, "yaml")]
     services = {name: entry for one in entries for name, entry in one["services"].items()}
     (user.folder / "inventory/group_vars/all/services.yml").write_text(yaml.safe_dump({"services": services}))
-    user.tandem("deploy")
+    user.tandem("deploy", "--yes")  # removes the project from Heroku
     for section in ("Flask", "Node.js", "Go"):
         (commands,) = code_blocks(PAGE, section)
         ask(lab, "\n".join(line for line in commands.splitlines() if line.startswith("curl ")))
