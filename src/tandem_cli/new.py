@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import re
 import sys
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
 from pathlib import Path
+from typing import Any
 
 import click
 import yaml
@@ -205,6 +207,13 @@ def with_observability(file: Path, servers: Mapping[str, Server | None]) -> bool
     return choose_observability(dict(list(servers.items())[:2]), file)
 
 
+def examine(folder: Path, options: dict[str, Any]) -> int:
+    """Run `tandem doctor`, and return its exit code. Unless this folder has an ansible.cfg, that of the new one counts."""
+    inventory = [str(folder.resolve() / "inventory")]
+    with contextlib.chdir("." if Path("ansible.cfg").exists() else folder):
+        return execute("doctor", {**options, "inventory": inventory}, plays=False)
+
+
 def check(folder: Path, servers: Mapping[str, Server | None]) -> None:
     """Validate the inventory, and examine the servers that were named, if they answer. Exits if it is invalid."""
     options = {
@@ -223,7 +232,7 @@ def check(folder: Path, servers: Mapping[str, Server | None]) -> None:
             f"The servers were not examined: `ssh {silent[0]}` does not log in without a question. When it does, run "
             "tandem doctor"
         )
-    elif servers and execute("doctor", options, plays=False):
+    elif servers and examine(folder, options):
         click.echo(
             f"The inventory is valid, but the servers are not ready. Next: correct this; {enter}tandem doctor"
         )
