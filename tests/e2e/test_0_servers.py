@@ -15,7 +15,7 @@ pytestmark = pytest.mark.full
 
 # The first host has its public address on an interface; the lab's router forwards that of the second one.
 RENTED, BEHIND_NAT = EDGES[:2]
-PUBLIC_NETWORK, PUBLIC = "203.0.113.0/24", ["203.0.113.10", "203.0.113.20"]
+PUBLIC = ["198.51.100.10", "198.51.100.20"]
 NAT = """table ip public {{
   chain incoming {{ type nat hook prerouting priority dstnat; ip daddr {public} dnat to {private}; }}
   chain from_inside {{ type nat hook postrouting priority srcnat; ip saddr {private} ip daddr {private} masquerade; }}
@@ -30,18 +30,24 @@ PASSWORD = "dummy password"
 STATE = "find /etc /var/lib/tandem* /var/backups -type f | sort | xargs md5sum"
 
 
+def route(verb):
+    """Change this machine's routes for the two addresses, and not for their network, which it may use."""
+    for address in PUBLIC:
+        subprocess.run(["ip", "route", verb, address, "via", str(ROUTER)], check=True)
+
+
 @pytest.fixture(scope="module")
 def user(lab, tmp_path_factory):
     with notes_platform.installed(lab, tmp_path_factory.mktemp("r"), [RENTED, BEHIND_NAT]) as user:
         lab.run(RENTED, f"ip address add {PUBLIC[0]}/32 dev host0", check=True)
         network.inside("ip", "route", "add", PUBLIC[0], "via", user.hosts[0])
         network.inside("nft", "-f", "-", stdin=NAT.format(public=PUBLIC[1], private=user.hosts[1]))
-        subprocess.run(["ip", "route", "add", PUBLIC_NETWORK, "via", str(ROUTER)], check=True)
+        route("add")
         try:
             user.add_key(lab.env()["ssh"]["key"], lab.env()["ssh"]["user"], PUBLIC)
             yield user
         finally:
-            subprocess.run(["ip", "route", "delete", PUBLIC_NETWORK, "via", str(ROUTER)], check=True)
+            route("delete")
             network.inside("nft", "delete", "table", "ip", "public")
             network.inside("ip", "route", "delete", PUBLIC[0])
 
@@ -130,5 +136,5 @@ def test_users_and_resolvers_use_the_public_addresses(lab, user, address):
 
 def test_hosts_use_the_private_addresses(lab, user):
     connections = lab.run(RENTED, "ss -Htn state established '( sport = :5432 or dport = :5432 )'").stdout
-    assert user.hosts[1] in connections and "203.0.113." not in connections
+    assert user.hosts[1] in connections and "198.51.100." not in connections
     assert "can't reach" not in user.converse("tandem doctor -K", {"Password for sudo": PASSWORD})
