@@ -99,7 +99,7 @@ class ActionModule(ActionBase):
                 releases += made
         except (ReleaseError, RevisionError) as error:
             raise AnsibleActionFail(
-                f"The releases could not be built; nothing was changed.\n{error}"
+                f"The releases could not be built; no service was changed.\n{error}"
             ) from None
         result["changed"] = False
         result["built"] = [release.service for release in releases if release.built]
