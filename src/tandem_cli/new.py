@@ -208,7 +208,7 @@ def with_observability(file: Path, servers: Mapping[str, Server | None]) -> bool
 
 
 def examine(folder: Path, options: dict[str, Any]) -> int:
-    """Run `tandem doctor`, and return its exit code. Unless this folder has an ansible.cfg, that of the new one counts."""
+    """Run `tandem doctor`, and return its exit code. Without an ansible.cfg here, that of `folder` counts."""
     inventory = [str(folder.resolve() / "inventory")]
     with contextlib.chdir("." if Path("ansible.cfg").exists() else folder):
         return execute("doctor", {**options, "inventory": inventory}, plays=False)

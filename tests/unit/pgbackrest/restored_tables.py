@@ -4,24 +4,13 @@ import re
 import subprocess
 import sys
 import time
-from pathlib import Path
 
+from backed_up import sql, start
 from backups import tables
 from backups.copying import Database
 from backups.planning import Refused
-from backups.state import BINARIES, DATA, NoSpace
+from backups.state import NoSpace
 
-SETTINGS = """
-listen_addresses = ''
-fsync = off
-archive_mode = on
-wal_log_hints = on
-archive_command = 'pgbackrest --stanza=tandem archive-push %p'
-hba_file = '/tmp/hba.conf'
-ident_file = '/tmp/ident.conf'
-"""
-# As on the nodes: the owner logs in to its database only.
-HBA = "local all postgres peer\nlocal shop shop_owner,shop peer map=local\n"
 STORED = """
 create role shop_owner login;
 create role shop login;
@@ -75,31 +64,6 @@ create or replace function positive(n int) returns bool language plpgsql as $$
 """
 
 
-def run(*command, **options):
-    """Run a program to its end, and return its output."""
-    done = subprocess.run(command, capture_output=True, text=True, check=False, **options)
-    if done.returncode:
-        sys.exit(f"{command}: {done.stdout}{done.stderr}")
-    return done.stdout
-
-
-def sql(statements, user="postgres", database="shop"):
-    command = [BINARIES / "psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-U", user, "-d", database]
-    return run(*command, input=statements).strip()
-
-
-def start():
-    Path("/tmp/hba.conf").write_text(HBA)
-    Path("/tmp/ident.conf").write_text("local postgres shop_owner\nlocal postgres shop\n")
-    run(BINARIES / "initdb", "-D", DATA, "--no-sync", "--auth=peer", "--no-instructions")
-    with (DATA / "postgresql.conf").open("a") as file:
-        file.write(SETTINGS)
-    run(BINARIES / "pg_ctl", "-D", DATA, "-w", "-l", "/tmp/log", "start")
-    run("pgbackrest", "--stanza=tandem", "stanza-create")
-    sql(STORED, database="postgres")
-    run("pgbackrest", "--stanza=tandem", "--type=full", "backup")
-
-
 def refused(to="", database="shop"):
     """Return why a restore is refused, and check that it leaves nothing."""
     schemas = "select count(*) from pg_namespace"
@@ -120,7 +84,7 @@ def check(statement, expected, user="postgres"):
 
 
 SHOP = Database("shop", "shop_owner")
-start()
+start(STORED)
 sql("insert into orders (state, note) values ('new', 'after the backup')")
 sql(ELSEWHERE, database="other")
 time.sleep(1)

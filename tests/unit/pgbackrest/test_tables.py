@@ -1,4 +1,4 @@
-"""Tables are restored beside the present ones, with the real Postgres and pgBackRest."""
+"""Tables or all databases are restored, with the real Postgres and pgBackRest."""
 
 import subprocess
 from pathlib import Path
@@ -31,18 +31,19 @@ END
 chmod 1777 /dev/shm
 cd /tmp
 export PYTHONPATH=/run/repository/roles/pgbackrest/files
-exec runuser -u postgres -- python3 -B /run/repository/tests/unit/pgbackrest/restored_tables.py
+exec runuser -u postgres -- python3 -B /run/repository/tests/unit/pgbackrest/$0.py
 """
 
 
-def test_tables_are_restored_beside_the_present_ones():
+@pytest.mark.parametrize("program", ["restored_tables", "restored_passwords"])
+def test_a_restore(program):
     command = [
         "bwrap",
         *("--overlay-src", str(host_packages.ensure()), "--tmp-overlay", "/"),
         *("--dev", "/dev", "--proc", "/proc"),
         *("--unshare-net", "--unshare-pid", "--unshare-ipc", "--cap-add", "ALL", "--clearenv"),
         *("--die-with-parent", "--setenv", "PATH", "/usr/sbin:/usr/bin"),
-        *("--ro-bind", str(ROOT), "/run/repository", "sh", "-ec", START),
+        *("--ro-bind", str(ROOT), "/run/repository", "sh", "-ec", START, program),
     ]
     done = subprocess.run(command, capture_output=True, text=True, timeout=400, check=False)
     print(done.stdout, done.stderr)

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime
 from typing import Any
 
-from . import archive, node, pgbackrest, psql, state
+from . import archive, node, passwords, pgbackrest, psql, state
 from .archive import Archive
 from .records import Timeline, follows, intact, missing, timeline_at
 
@@ -55,7 +55,12 @@ def plan(to: str, repositories: list[str], seconds: float) -> str:
     if known.get("target") != target.isoformat() or not known["done"]:
         # A repository that was away may lack the history of the present timeline.
         archives = archive.complete(repositories) if leads else archive.read(repositories)
-        known = {"target": target.isoformat(), **choose(target.timestamp(), archives, timelines(archives))}
+        known = {
+            "target": target.isoformat(),
+            **choose(target.timestamp(), archives, timelines(archives)),
+            # An interrupted run has stopped Postgres, and has read them before.
+            "passwords": passwords.read() if leads else known.get("passwords", {}),
+        }
         state.write(STATE_FILE, json.dumps(known))
     if leads:
         # Postgres finds the moment by the first commit after it, so there has to be one.

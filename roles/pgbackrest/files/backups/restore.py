@@ -15,7 +15,7 @@ import tempfile
 import time
 from collections.abc import Mapping, Sequence
 
-from . import archive, pgbackrest, psql, state
+from . import archive, passwords, pgbackrest, psql, state
 from .archive import Archive
 from .node import running
 from .planning import STATE_FILE, Refused, moment, timelines
@@ -59,7 +59,7 @@ def restore(to: str) -> None:
         "--target-action=promote",
         "restore",
     )
-    _recover()
+    _recover(known.get("passwords", {}))
     state.write(STATE_FILE, json.dumps({**known, "done": True}))
 
 
@@ -84,7 +84,7 @@ def restore_latest(repositories: list[str]) -> str:
         shutil.rmtree(DATA, ignore_errors=True)
         DATA.mkdir(mode=0o700, parents=True)
         pgbackrest.run(f"--repo={source.number}", f"--set={backup.label}", "restore")
-        _recover()
+        _recover({})
         gaps = bool(missing(source.files, backup.first_segment))
         text = outcome(source.host, max(source.segments()), gaps, LOG.read_text())
         known |= {"done": True, "text": text}
@@ -119,8 +119,8 @@ def outcome(host: str, newest: str, gaps: bool, log: str) -> str:
     return text
 
 
-def _recover() -> None:
-    """Replay the WAL until Postgres accepts writes, and stop it. Raises `Refused`."""
+def _recover(kept_passwords: Mapping[str, str]) -> None:
+    """Replay the WAL until Postgres accepts writes, set these passwords, and stop it. Raises `Refused`."""
     LOG.write_text("")
     try:
         _run(
@@ -137,6 +137,7 @@ def _recover() -> None:
         # With these settings the node could not start as a standby later.
         for name in RECOVERY_SETTINGS:
             psql.execute(f"alter system reset {name}")
+        passwords.write(kept_passwords)
     except subprocess.CalledProcessError:
         raise Refused(f"The recovery failed:\n{LOG.read_text()[-3000:]}") from None
     finally:
