@@ -45,10 +45,10 @@ class Controller:
         }
         (folder / "inventory/group_vars/all/zz.yml").write_text(json.dumps(variables))
 
-    def start(self, *words):
-        """Start a command of `tandem`."""
+    def start(self, command, *words):
+        """Start a command of `tandem`. The option comes first: `run` passes the last words on."""
         return subprocess.Popen(
-            [Path(sys.executable).with_name("tandem"), *words, "-i", "inventory"],
+            [Path(sys.executable).with_name("tandem"), command, "-i", "inventory", *words],
             cwd=self.folder,
             env={**os.environ, "ANSIBLE_CONFIG": f"{ROOT}/ansible.cfg"},
             stdin=subprocess.DEVNULL,
