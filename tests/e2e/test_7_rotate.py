@@ -56,7 +56,7 @@ def rotate(log, *arguments):
 
 def load(lab, log, ca, off):
     """Load on the edges that are on, from clients that trust these CAs."""
-    made = Load(lab, log, seconds=7200, orders=0.3, reads=1, patience=15)
+    made = Load(lab, log, seconds=7200, orders=1, reads=3)
     made.settings["ca"] = ca
     made.settings["addresses"] = [edge for edge in made.settings["addresses"] if edge != off]
     return made
