@@ -17,16 +17,15 @@ from pathlib import Path
 from typing import Any
 
 from ansible import context
-from ansible.executor.task_executor import TaskExecutor
-from ansible.playbook.play import Play
-from ansible.playbook.play_context import PlayContext
-from ansible.plugins import loader as plugins
 from ansible.plugins.callback import CallbackBase
+from ansible_collections.tandem.platform.plugins.plugin_utils import ansible_internals
 from ansible_collections.tandem.platform.plugins.plugin_utils.output import command_log
 from ansible_collections.tandem.platform.plugins.plugin_utils.output.result_writer import ResultWriter
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.deployer import deployer
 
 MOST_HOSTS = 3
+
+needs_connection = cache(ansible_internals.needs_connection)
 
 
 class CallbackModule(CallbackBase):
@@ -49,7 +48,7 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_start(self, playbook: Any) -> None:
         """Remember the name of the playbook."""
-        self._playbook, self._hosts = Path(playbook._file_name).stem, {}
+        self._playbook, self._hosts = Path(ansible_internals.playbook_file(playbook)).stem, {}
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
         """Start to log at the first play that has hosts."""
@@ -127,27 +126,12 @@ class CallbackModule(CallbackBase):
 
 def connects(task: Any) -> bool:
     """Return whether a task runs on its host."""
-    return not task.delegate_to and needs_host(task.action)
+    return not task.delegate_to and needs_connection(task.action)
 
 
-@cache
-def needs_host(action: str) -> bool:
-    """Return whether an action connects to hosts; modules without an action plugin do."""
-    plugin = plugins.action_loader.get(action, class_only=True)
-    return bool(getattr(plugin, "_requires_connection", True))
-
-
-def run(play: Any, host: str, text: str, passwords: dict[str, Any]) -> Any:
+def run(play: Any, host: str, text: str, passwords: dict[str, Any]) -> dict[str, Any]:
     """Run a shell command on a host as the user of the connection, and return its result."""
-    variables, loader = play.get_variable_manager(), play.get_loader()
-    tasks = [{"ansible.builtin.raw": {"_raw_params": text}, "check_mode": False}]
-    settings = {"hosts": host, "connection": play.connection, "remote_user": play.remote_user}
-    own = Play.load(
-        {**settings, "gather_facts": False, "tasks": tasks}, variable_manager=variables, loader=loader
-    )
-    ((task,),) = own.get_tasks()
-    found = variables._inventory.get_host(host)
-    known = variables.get_vars(play=own, host=found, task=task) | {"ansible_become": False}
-    return TaskExecutor(
-        found, task, known, PlayContext(own, passwords), loader, plugins, None, variables
-    ).run()
+    task = {"ansible.builtin.raw": {"_raw_params": text}, "check_mode": False}
+    own = {"hosts": host, "connection": play.connection, "remote_user": play.remote_user, "tasks": [task]}
+    variables = play.get_variable_manager()
+    return ansible_internals.run_task(own, host, variables, passwords, {"ansible_become": False})

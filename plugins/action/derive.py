@@ -15,9 +15,10 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleActionFail, AnsibleError
-from ansible.inventory.manager import IGNORED
 from ansible.plugins.action import ActionBase
 from ansible.template import Templar
+
+from ..plugin_utils.ansible_internals import is_ignored_in_inventory
 
 try:
     from ..plugin_utils.derive import Inputs, derive
@@ -90,7 +91,7 @@ class ActionModule(ActionBase):
         commands = {}
         for host in hosts:
             try:
-                command = ssh_command(self, host, variables[host])
+                command = ssh_command(host, variables[host])
             except AnsibleError:
                 continue  # a variable that is reported if the platform needs it, else by Ansible
             if command is not None:
@@ -136,7 +137,7 @@ def read_inputs(task_vars: Mapping[str, Any], templar: Templar, report: Report) 
         }
     _check_common(common, raw, report)
     secrets = resolved(common.get("platform_secrets_dir"))
-    check_secrets_folder(secrets, inventory_folders(task_vars), is_ignored, report)
+    check_secrets_folder(secrets, inventory_folders(task_vars), is_ignored_in_inventory, report)
     return Inputs(
         platform={key: value for key, value in common.items() if key.startswith(PREFIX)},
         services=common.get("services"),
@@ -195,8 +196,3 @@ def inventory_folders(task_vars: Mapping[str, Any]) -> list[str]:
     """Return the inventory sources that are folders, absolute."""
     sources = [Path(str(source)) for source in task_vars.get("ansible_inventory_sources") or ()]
     return [str(source.resolve()) for source in sources if source.is_dir()]
-
-
-def is_ignored(name: str) -> bool:
-    """Return whether Ansible passes over a file or folder of this name when it reads an inventory folder."""
-    return IGNORED.search(name.encode()) is not None

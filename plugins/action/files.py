@@ -15,6 +15,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail, AnsibleError, AnsibleUndefinedVariable
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils.ansible_internals import notify
 from ..plugin_utils.file_entries import (
     Entry,
     EntryError,
@@ -57,14 +58,8 @@ class ActionModule(ActionBase):
         result.update(answer)
         if answer.get("changed") and not self._task.check_mode:
             known.forget("units", paths=answer["changed_paths"])
-        self._notify(notifications(entries, result.get("changed_paths", [])))
+        notify(self._task, notifications(entries, result.get("changed_paths", [])))
         return result
-
-    def _notify(self, names: list[str]) -> None:
-        # The task executor copies the task's own `notify` into the result after this plugin has run, so
-        # adding to it (in this process's copy of the task) names the handlers of this host's run only.
-        if names:
-            self._task.notify = [*(self._task.notify or []), *names]
 
     def _payload(self, entries: list[Entry], variables: dict[str, Any]) -> dict[str, list[dict[str, Any]]]:
         payload: dict[str, list[dict[str, Any]]] = {}

@@ -38,7 +38,7 @@ class ActionModule(ActionBase):
         commands = {
             name: command
             for name in (*before, *names)
-            if (command := ssh_command(self, name, hostvars[name])) is not None
+            if (command := ssh_command(name, hostvars[name])) is not None
         }
         silent = unreachable(targets_of(commands), commands, float(self._task.args.get("timeout", 2)))
         reasons = {name: reason for name, reason in silent.items() if name in names}

@@ -15,6 +15,8 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils.ansible_internals import ssh_words
+
 # The user of the connection can be root, on hosts without sudo.
 SUDO = '$([ "$(id -u)" = 0 ] || echo sudo)'
 
@@ -35,10 +37,7 @@ class ActionModule(ActionBase):
         answer.pop("invocation", None)
         words = answer.pop("words", None)
         if words:
-            # Ansible has no public way to ask for its options of ssh.
-            program = self._connection.get_option("ssh_executable")
             remote = f"{SUDO} {shlex.join(words)}"
-            connect = self._connection._build_command(program, "ssh", "-tt", self._connection.host, remote)
-            text = json.dumps([bytes(word).decode() for word in connect])
+            text = json.dumps(ssh_words(self._connection, "-tt", self._connection.host, remote))
             Path(self._task.args["file"]).write_text(text, encoding="utf-8")
         return {**result, **answer}

@@ -7,13 +7,14 @@
 
 from __future__ import annotations
 
-import copy
 import sys
+from collections.abc import Callable
 from contextlib import nullcontext
 from typing import Any
 
 from ansible import constants
 from ansible.plugins.callback.default import CallbackModule as DefaultCallback
+from ansible_collections.tandem.platform.plugins.plugin_utils import ansible_internals
 from ansible_collections.tandem.platform.plugins.plugin_utils.output import inheritance
 from ansible_collections.tandem.platform.plugins.plugin_utils.output.live_line import LiveLine
 from ansible_collections.tandem.platform.plugins.plugin_utils.output.progress import (
@@ -50,8 +51,7 @@ author:
   - The Tandem authors
 """
 
-WARNING_LEVEL = -2  # `caplevel` of Ansible's warnings
-DEBUG_ACTIONS = constants._ACTION_DEBUG
+DEBUG_ACTIONS = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 
 
 class CallbackModule(DefaultCallback):
@@ -66,9 +66,7 @@ class CallbackModule(DefaultCallback):
     def __init__(self) -> None:
         super().__init__()
         self._screen = self._display
-        # The methods of a display end in `display`, also those for warnings, errors and banners.
-        self._display = copy.copy(self._screen)
-        self._display.display = self._log
+        self._display = ansible_internals.redirected(self._screen, self._log)
         self._whole = Stage("")
         self._stage: Stage | None = None
         self._line: LiveLine | None = None
@@ -76,7 +74,7 @@ class CallbackModule(DefaultCallback):
 
     def _log(self, msg: str, color: str | None = None, **options: Any) -> None:
         """Write what the default callback displays to the log file; show only its warnings."""
-        if options.get("caplevel") == WARNING_LEVEL:
+        if ansible_internals.is_warning(options):
             self._screen.display(msg, color=color, **options)
         elif not options.get("screen_only"):
             self._screen.display(msg, color=color, log_only=True)
@@ -90,13 +88,12 @@ class CallbackModule(DefaultCallback):
         if self._line or not sys.stderr.isatty():
             return
         line = self._line = LiveLine(sys.stderr.fileno(), lambda: self._stage.live() if self._stage else "")
-        display = self._screen.display
 
-        def display_above(*arguments: Any, **options: Any) -> None:
+        def display_above(display: Callable[..., None], *arguments: Any, **options: Any) -> None:
             with nullcontext() if options.get("log_only") else line.hidden():
                 display(*arguments, **options)
 
-        self._screen.display = display_above
+        ansible_internals.wrap_output(self._screen, display_above)
 
     def _finish_stage(self) -> None:
         stage, self._stage = self._stage, None
@@ -121,8 +118,17 @@ class CallbackModule(DefaultCallback):
             self._finish_stage()
             self._stage = Stage(name)
 
-    def _task_start(self, task: Any, prefix: str | None = None) -> None:
-        super()._task_start(task, prefix)
+    def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
+        """Show the task in the live line."""
+        super().v2_playbook_on_task_start(task, is_conditional)
+        self._begin(task)
+
+    def v2_playbook_on_handler_task_start(self, task: Any) -> None:
+        """Show the handler in the live line."""
+        super().v2_playbook_on_handler_task_start(task)
+        self._begin(task)
+
+    def _begin(self, task: Any) -> None:
         if self._stage:
             self._stage.task = task.get_name().strip()
             self._stage.may_ask = task.action in ASKING_ACTIONS
@@ -187,10 +193,10 @@ class CallbackModule(DefaultCallback):
 
     def _show_failure(self, result: Any, what: str = "") -> None:
         host, text = f"{self.host_label(result)}{what}", failure_text(result.result)
-        if (result.task._uuid, text) == self._last_failure:
+        if (result.task.get_path(), text) == self._last_failure:
             self._show(f"{host}: the same error", constants.COLOR_ERROR)
             return
-        self._last_failure = (result.task._uuid, text)
+        self._last_failure = (result.task.get_path(), text)
         self._show(f"Failed: {result.task.get_name().strip()}\n{about(host, text)}", constants.COLOR_ERROR)
 
     def v2_on_file_diff(self, result: Any) -> None:

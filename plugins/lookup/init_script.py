@@ -13,6 +13,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
 from ..module_utils.postgres.dumps import to_text
+from ..plugin_utils.ansible_internals import read_decrypted
 
 DOCUMENTATION = r"""
 name: init_script
@@ -58,5 +59,4 @@ class LookupModule(LookupBase):
         path = self.find_file_in_search_path(variables, "files", term, ignore_missing=True)
         if not path:
             raise AnsibleError(f"The init script {term} does not exist.")
-        # Ansible has no public way to decrypt bytes without writing them to a file.
-        return bytes(self._loader._get_file_contents(path)[0])
+        return read_decrypted(self._loader, path)

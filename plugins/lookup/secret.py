@@ -11,9 +11,9 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible.inventory.manager import IGNORED
 from ansible.plugins.lookup import LookupBase
 
+from ..plugin_utils.ansible_internals import is_ignored_in_inventory
 from ..plugin_utils.secrets.identity import encrypt, no_key, open_vault, read
 from ..plugin_utils.secrets.store import SecretError, Store
 from ..plugin_utils.secrets.values import value
@@ -93,7 +93,7 @@ def refuse_inventory_folder(directory: Path, inventory: str) -> None:
     if not inventory or not directory.is_relative_to(inventory):
         return
     parts = directory.relative_to(inventory).parts
-    if not any(IGNORED.search(part.encode()) for part in parts):
+    if not any(map(is_ignored_in_inventory, parts)):
         raise AnsibleError(
             f"secrets in {directory} would be read as inventory files and become names of hosts. Next: choose a "
             "name that starts with a dot for platform_secrets_dir, such as .secrets, and move the folder there."

@@ -11,11 +11,11 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible import constants
 from ansible.errors import AnsibleActionFail
 from ansible.template import Templar, trust_as_template
 from ansible.utils.display import Display
 
+from .ansible_internals import managed_text
 from .strict_text import watch_nulls
 
 COLLECTION = Path(__file__).resolve().parents[2]
@@ -40,10 +40,7 @@ def render(
     printed: list[str] = []
     own = templar.copy_with_new_env(
         searchpath=searchpath,
-        available_variables={
-            "ansible_managed": constants.config.get_config_value("DEFAULT_MANAGED_STR"),
-            **variables,
-        },
+        available_variables={"ansible_managed": managed_text(), **variables},
     )
     watch_nulls(own, joined.append, printed.append)
     result = own.template(

@@ -20,6 +20,8 @@ from ansible.template import Templar
 from jinja2 import nodes
 from jinja2.runtime import str_join
 
+from .ansible_internals import jinja_environment
+
 # Gets the text before the null.
 Report = Callable[[str], None]
 SHOWN_CHARACTERS = 60
@@ -30,10 +32,7 @@ def watch_nulls(templar: Templar, joined: Report, printed: Report) -> None:
 
     Macros that print nothing return an empty text instead of null.
     """
-    # Ansible has no public access to it without a warning. With versions that have another one, nothing is reported.
-    environment = getattr(getattr(templar, "_engine", None), "environment", None)
-    if environment is None:
-        return
+    environment = jinja_environment(templar)
     plain_concat = environment.concat
 
     def concat(parts: Iterable[Any]) -> Any:

@@ -3,7 +3,7 @@
 """Where an inventory's values are written, and their text where YAML reads something else: 3.10, 022, NO, 12:30."""
 
 # Ansible ships no type information.
-# mypy: disable-error-code="import-untyped, misc"
+# mypy: disable-error-code="import-untyped"
 
 from __future__ import annotations
 
@@ -14,12 +14,9 @@ from typing import Any, NamedTuple
 
 import yaml
 from ansible.errors import AnsibleError
-from ansible.parsing.vault import VaultLib, VaultSecretsContext, is_encrypted
+from ansible.parsing.vault import is_encrypted
 
-try:
-    from ansible._internal._datatag._tags import Origin
-except ImportError:  # a later Ansible: all works, but texts and places are unknown
-    Origin = None
+from .ansible_internals import decrypt, origin
 
 LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 Position = tuple[int, int]  # line and column, from 1
@@ -39,10 +36,8 @@ class Place(NamedTuple):
 
 def place(value: Any) -> Place | None:
     """Return where a value or key is written, None if it is in no file. YAML's true, false and null have no place."""
-    origin = Origin.get_tag(value) if Origin is not None else None
-    if origin is None or not origin.path or not origin.line_num:
-        return None
-    return Place(str(origin.path), (origin.line_num, origin.col_num or 1))
+    found = origin(value)
+    return Place(found[0], found[1:]) if found else None
 
 
 class Texts:
@@ -77,7 +72,7 @@ def _scalars(path: str) -> dict[Position, yaml.ScalarNode]:
     try:
         data = Path(path).read_bytes()
         if is_encrypted(data):
-            data = VaultLib(VaultSecretsContext.current().secrets).decrypt(data)
+            data = decrypt(data)
         root = yaml.compose(data.decode(), Loader=LOADER)
     except (OSError, UnicodeDecodeError, ReferenceError, AnsibleError, yaml.YAMLError):
         return {}

@@ -12,23 +12,19 @@ Import this module when Ansible's settings are in the environment.
 from __future__ import annotations
 
 import gc
+from functools import partial
+from importlib.machinery import SourceFileLoader
 from multiprocessing import get_context
+from types import ModuleType
 from typing import Any
 
-from ansible import context
-from ansible.cli.playbook import PlaybookCLI
 from ansible.errors import AnsibleError, ExitCode
-from ansible.executor.task_executor import TaskExecutor
-from ansible.playbook.play import Play
-from ansible.playbook.play_context import PlayContext
-from ansible.plugins import loader as plugins
+from ansible.plugins.loader import callback_loader
 from ansible.utils.display import Display
-from ansible.vars.hostvars import HostVars
 
 from tandem_cli.versions import COLLECTION, collection_folder
 
 display = Display()
-PROMPTS = ("ask_pass", "become_ask_pass", "ask_vault_pass")
 
 
 class NeedsPlaybook(BaseException):
@@ -41,43 +37,38 @@ class NoHostAnswers(AnsibleError):
     _exit_code = ExitCode.HOST_FAILED
 
 
-class Reader(PlaybookCLI):
-    """Runs the plays in `playbooks/reads`, which use the results `platform` and `reach`."""
+def prepare(internals: ModuleType, inventory: Any, variables: Any) -> None:
+    """Give the plays in `playbooks/reads` the results `platform` and `reach`.
 
-    @staticmethod
-    def ask_passwords() -> Any:
-        """Return the passwords in files. Raises `NeedsPlaybook` if Ansible would ask for one."""
-        if any(context.CLIARGS[name] for name in PROMPTS):
-            raise NeedsPlaybook
-        return PlaybookCLI.ask_passwords()
-
-    def _play_prereqs(self) -> Any:
-        try:
-            loader, inventory, variables = super()._play_prereqs()
-            self.get_host_list(inventory, context.CLIARGS["subset"])
-            prepare(loader, inventory, variables)
-        except NoHostAnswers:
-            raise
-        except Exception as error:
-            raise NeedsPlaybook from error
-        gc.freeze()  # the processes for the hosts share this memory
-        gc.enable()
-        return loader, inventory, variables
+    Raises `NoHostAnswers`, and `NeedsPlaybook` if anything else is wrong.
+    """
+    try:
+        validate(internals, inventory, variables)
+    except NoHostAnswers:
+        raise
+    except Exception as error:
+        raise NeedsPlaybook from error
+    gc.freeze()  # the processes for the hosts share this memory
+    gc.enable()
 
 
-def prepare(loader: Any, inventory: Any, variables: Any) -> None:
+def validate(internals: ModuleType, inventory: Any, variables: Any) -> None:
     """Do what validate.yml and plays/reach.yml do.
 
     Raises `NoHostAnswers`, and `NeedsPlaybook` if the inventory is invalid.
     """
-    HostVars(inventory=inventory, variable_manager=variables, loader=loader)  # adds `hostvars`
+
+    def result(action: str) -> Any:
+        play = {"name": action, "hosts": "platform", "tasks": [{f"{COLLECTION}.{action}": {}}]}
+        return internals.run_task(play, inventory.get_hosts("platform")[0].name, variables)
+
     # At the same time, because each can take a second or two. `derive` runs here: filters need its modules, too.
     fork = get_context("fork")
     receiver, sender = fork.Pipe(duplex=False)
-    process = fork.Process(target=lambda: sender.send(result("reach", loader, inventory, variables)))
+    process = fork.Process(target=lambda: sender.send(result("reach")))
     process.start()
     sender.close()
-    platform = result("derive", loader, inventory, variables)
+    platform = result("derive")
     reach = receiver.recv()
     process.join()
     if platform.get("failed"):
@@ -96,33 +87,25 @@ def prepare(loader: Any, inventory: Any, variables: Any) -> None:
         display.display(f"Excluded from this run: {away}")
 
 
-def result(action: str, loader: Any, inventory: Any, variables: Any) -> Any:
-    """Return the result of an action that connects to no host, for the group `platform`."""
-    tasks: list[Any] = [{f"{COLLECTION}.{action}": {}}]
-    play = Play.load(
-        {"name": action, "hosts": "platform", "gather_facts": False, "tasks": tasks},
-        variable_manager=variables,
-        loader=loader,
-    )
-    ((task,),) = play.get_tasks()
-    host = inventory.get_hosts("platform")[0]
-    known = variables.get_vars(play=play, host=host, task=task)
-    executor = TaskExecutor(host, task, known, PlayContext(play), loader, plugins, None, variables)
-    return executor.run()
-
-
 def read(playbook: str, arguments: list[str]) -> int:
     """Run the part of a playbook after the validation, and return the exit code. Raises `NeedsPlaybook`.
 
     `arguments` are those of ansible-playbook.
     """
     folder = collection_folder()
-    if folder is None or not (folder / "playbooks" / "reads" / f"{playbook}.yml").exists():
+    if folder is None or not (path := folder / "plugins/plugin_utils/ansible_internals.py").exists():
         raise NeedsPlaybook("the collection is missing, or an earlier version")
-    # Ansible finds those beside a playbook. The playbooks that only read are one folder deeper.
-    plugins.callback_loader.add_directory(str(folder / "playbooks" / "callback_plugins"))
+    # Not imported by its name: Ansible installs its own loader for collections when it starts.
+    internals = ModuleType(path.stem)
     try:
-        Reader.cli_executor(["ansible-playbook", f"{COLLECTION}.reads.{playbook}", *arguments])
+        SourceFileLoader(path.stem, str(path)).exec_module(internals)
+    except AnsibleError as error:
+        raise NeedsPlaybook from error
+    # Ansible finds those beside a playbook. The playbooks that only read are one folder deeper.
+    callback_loader.add_directory(str(folder / "playbooks" / "callback_plugins"))
+    words = [f"{COLLECTION}.reads.{playbook}", *arguments]
+    try:
+        internals.run_playbook(words, partial(prepare, internals), NeedsPlaybook)
     except SystemExit as end:
         return int(end.code or 0)
     return 0

@@ -12,6 +12,7 @@ from typing import Any
 
 from ansible.parsing.vault import VaultLib, VaultSecret
 
+from ..ansible_internals import vault
 from . import recovery_keys
 from .private_files import make_private_directories, write_private
 from .store import SecretError
@@ -56,15 +57,14 @@ def key_of(directory: Path) -> str | None:
 
 def open_vault(loader: Any, directory: Path) -> VaultLib:
     """Return the vault of Ansible's data loader, which can also decrypt the files of this store afterwards."""
-    # Ansible has no public way to ask for the passwords of --vault-id and ANSIBLE_VAULT_PASSWORD_FILE.
-    known = list(loader._vault.secrets or [])
+    known = list(vault(loader).secrets or [])
     identity, key = read(directory), key_of(directory)
     keys = [key, *recovery_keys.former(identity.platform)] if identity and key else []
     present = {secret.bytes for _, secret in known}
     missing = [VaultSecret(item.encode()) for item in keys if item.encode() not in present]
     if missing:
         loader.set_vault_secrets([*known, *((LABEL, secret) for secret in missing)])
-    return loader._vault
+    return vault(loader)
 
 
 def encrypt(loader: Any, directory: Path, plain: bytes) -> bytes:
@@ -75,7 +75,7 @@ def encrypt(loader: Any, directory: Path, plain: bytes) -> bytes:
         if key is None:
             raise SecretError(no_key(directory))
         return bytes(VaultLib().encrypt(plain, VaultSecret(key.encode()), LABEL))
-    own = [(label, secret) for label, secret in loader._vault.secrets or [] if label != LABEL]
+    own = [(label, secret) for label, secret in vault(loader).secrets or [] if label != LABEL]
     return bytes(VaultLib(own).encrypt(plain)) if own else plain
 
 

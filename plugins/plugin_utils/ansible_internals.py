@@ -1,0 +1,216 @@
+# Copyright The Tandem authors
+# SPDX-License-Identifier: Apache-2.0
+"""Everything that Tandem needs of Ansible, and for which Ansible has no public interface.
+
+Any version can change these. So importing this module raises `AnsibleError` with a version that is not tested.
+What the base classes of plugins offer to their subclasses is not here, although its names start with an underscore.
+
+The command `tandem` loads this file by its path, so it imports nothing of the collection. Large parts of Ansible are
+imported by the functions that need them.
+"""
+
+# Ansible ships no type information.
+# mypy: disable-error-code="import-untyped, misc"
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Callable, Mapping, Sequence
+from functools import partial
+from typing import Any
+
+from ansible import release
+from ansible.errors import AnsibleError
+
+# Of ansible-core; meta/runtime.yml has the same.
+OLDEST, NEWEST = (2, 19), (2, 22)
+VERSION = tuple(int(number) for number in release.__version__.split(".")[:2])
+
+if not OLDEST <= VERSION <= NEWEST:
+    raise AnsibleError(
+        "This version of Tandem needs ansible-core {}.{} to {}.{}, not {}. ".format(
+            *OLDEST, *NEWEST, release.__version__
+        )
+        + "Next: update Tandem, or use the Ansible that pip installs with the command tandem."
+    )
+
+
+# -- values and files ------------------------------------------------------------------------------
+
+
+def origin(value: Any) -> tuple[str, int, int] | None:
+    """Return the file, line and column (from 1) of a value or key from YAML, or None if it is in no file."""
+    from ansible._internal._datatag._tags import Origin
+
+    found = Origin.get_tag(value)
+    if found is None or not found.path or not found.line_num:
+        return None
+    return str(found.path), found.line_num, found.col_num or 1
+
+
+def vault(loader: Any) -> Any:
+    """Return the vault of a data loader. It has the passwords of --vault-id and ANSIBLE_VAULT_PASSWORD_FILE."""
+    return loader._vault
+
+
+def decrypt(data: bytes) -> bytes:
+    """Decrypt with the vault passwords of this run. Raises `AnsibleError`, and `ReferenceError` outside a run."""
+    from ansible.parsing.vault import VaultLib, VaultSecretsContext
+
+    return bytes(VaultLib(VaultSecretsContext.current().secrets).decrypt(data))
+
+
+def read_decrypted(loader: Any, path: str) -> bytes:
+    """Return the content of a file, which may be encrypted, without a temporary file. Raises `AnsibleError`."""
+    return bytes(loader._get_file_contents(path)[0])
+
+
+def is_ignored_in_inventory(name: str) -> bool:
+    """Return whether Ansible skips a file or folder with this name in the folder of an inventory."""
+    from ansible.inventory.manager import IGNORED
+
+    return IGNORED.search(name.encode()) is not None
+
+
+# -- templates -------------------------------------------------------------------------------------
+
+
+def jinja_environment(templar: Any) -> Any:
+    """Return the environment of Jinja in which a templar renders."""
+    return templar._engine.environment
+
+
+def managed_text() -> str:
+    """Return the default of the variable `ansible_managed`."""
+    from ansible import constants
+
+    return str(constants.config.get_config_value("DEFAULT_MANAGED_STR"))
+
+
+# -- SSH -------------------------------------------------------------------------------------------
+
+
+def ssh_connection(variables: Mapping[str, Any]) -> Any:
+    """Return the plugin `ssh` with the options of a host; it does not connect. `variables` are evaluated."""
+    from ansible import constants
+    from ansible.playbook.play_context import PlayContext
+    from ansible.plugins.loader import connection_loader
+
+    connection = connection_loader.get("ansible.builtin.ssh", PlayContext(), None)
+    known = constants.config.get_plugin_vars("connection", connection._load_name)
+    connection.set_options(
+        var_options={key: variables[key] for key in ("inventory_hostname", *known) if key in variables}
+    )
+    return connection
+
+
+def ssh_words(connection: Any, *arguments: str) -> list[str]:
+    """Return the program `ssh` with the options of a connection, followed by `arguments`."""
+    words = connection._build_command(connection.get_option("ssh_executable"), "ssh", *arguments)
+    return [bytes(word).decode() for word in words]
+
+
+# -- tasks and playbooks ---------------------------------------------------------------------------
+
+
+def notify(task: Any, handlers: Sequence[str]) -> None:
+    """Let the task of a running action notify these handlers, too; only for its host, and if it reports a change."""
+    # Each host has its own copy of the task, whose `notify` is read when the action has ended.
+    if handlers:
+        task.notify = [*(task.notify or []), *handlers]
+
+
+def needs_connection(action: str) -> bool:
+    """Return whether an action connects to its host. Modules without an action plugin do."""
+    from ansible.plugins.loader import action_loader
+
+    plugin = action_loader.get(action, class_only=True)
+    return plugin is None or bool(plugin._requires_connection)
+
+
+def playbook_file(playbook: Any) -> str:
+    """Return the path of the playbook that a callback gets."""
+    return str(playbook._file_name)
+
+
+def run_task(
+    play: Mapping[str, Any],
+    host: str,
+    variable_manager: Any,
+    passwords: Mapping[str, Any] | None = None,
+    overrides: Mapping[str, Any] | None = None,
+) -> dict[str, Any]:
+    """Run a task for one host in this process, without callbacks, and return its result.
+
+    `play` is written as in a playbook, and has one task without a loop. `overrides` take precedence over all variables.
+    """
+    from ansible._internal._task import TaskContext
+    from ansible.executor.task_executor import TaskExecutor
+    from ansible.playbook.play import Play
+    from ansible.playbook.play_context import PlayContext
+    from ansible.plugins import loader as plugins
+
+    loader, found = variable_manager._loader, variable_manager._inventory.get_host(host)
+    loaded = Play.load({**play, "gather_facts": False}, variable_manager=variable_manager, loader=loader)
+    ((task,),) = loaded.get_tasks()
+    variables = variable_manager.get_vars(play=loaded, host=found, task=task) | dict(overrides or {})
+    rest = (PlayContext(loaded, passwords), loader, plugins, None, variable_manager)
+    if VERSION < (2, 21):
+        with TaskContext(task):
+            return dict(TaskExecutor(found, task, variables, *rest).run())
+    with TaskContext.create(task=task, task_vars=variables, host_name=host):
+        task.squash()
+        return dict(TaskExecutor(found, *rest).run().as_result_dict())
+
+
+def run_playbook(
+    arguments: Sequence[str], prepare: Callable[[Any, Any], None], give_up: type[BaseException]
+) -> None:
+    """Run `ansible-playbook` in this process. Raises `SystemExit`.
+
+    `prepare` gets the inventory and the variable manager before the first play. `give_up` is raised if Ansible would
+    ask for a password, or finds no hosts in the inventory.
+    """
+    from ansible import context
+    from ansible.cli.playbook import PlaybookCLI
+    from ansible.vars.hostvars import HostVars
+
+    class Command(PlaybookCLI):
+        @staticmethod
+        def ask_passwords() -> Any:
+            if any(context.CLIARGS[name] for name in ("ask_pass", "become_ask_pass", "ask_vault_pass")):
+                raise give_up
+            return PlaybookCLI.ask_passwords()
+
+        def _play_prereqs(self) -> Any:
+            try:
+                loader, inventory, variables = super()._play_prereqs()
+                self.get_host_list(inventory, context.CLIARGS["subset"])
+            except AnsibleError as error:
+                raise give_up from error
+            HostVars(inventory=inventory, variable_manager=variables, loader=loader)  # adds `hostvars`
+            prepare(inventory, variables)
+            return loader, inventory, variables
+
+    Command.cli_executor(["ansible-playbook", *arguments])
+
+
+# -- output ----------------------------------------------------------------------------------------
+
+
+def redirected(display: Any, write: Callable[..., None]) -> Any:
+    """Return a copy of a display that gives all its output to `write`, with the arguments of `Display.display`."""
+    # The methods for warnings, errors and banners end in `display`, too.
+    other = copy.copy(display)
+    other.display = write
+    return other
+
+
+def is_warning(options: Mapping[str, Any]) -> bool:
+    """Return whether the options of a call of `Display.display` are those of a warning."""
+    return options.get("caplevel") == -2
+
+
+def wrap_output(display: Any, write: Callable[..., None]) -> None:
+    """Give all output of this process to `write`, which gets the former `display.display` and its arguments."""
+    display.display = partial(write, display.display)
