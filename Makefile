@@ -19,6 +19,7 @@ RESUME ?=
 DEPLOYED ?=
 ROWS ?=
 TESTS ?=
+SUITES ?=
 space := $(subst ,, )
 export ANSIBLE_INVENTORY := inventories/lab$(addprefix -,$(filter one full,$(LAB)))
 PYTEST := $(VENV)/pytest
@@ -38,21 +39,29 @@ lab: setup $(if $(filter true,$(TANDEM_LAB_OBSERVABILITY)),packages) ## Boot the
 	@$(VENV)/python -m tools.where
 
 .PHONY: test
-test: setup lint unit e2e ## Run the checks for every change: lint, unit tests, the platform end to end on three hosts
+test: setup lint unit changed-apps e2e ## Run the checks for every change: lint, unit tests, the platform end to end on three hosts
+
+.PHONY: suites
+suites: setup ## List all test suites: when each last passed, how long it took, and which change makes it due
+	@$(VENV)/python -m tests.suites --list
+
+.PHONY: test-changed
+test-changed: setup ## Run the suites whose files changed since they last passed
+	@$(VENV)/python -m tests.suites --changed
 
 .PHONY: test-more
-test-more: setup ## After `make test`: start further tests for MINUTES, those of recently changed roles first
-	@$(PYTEST) tests/roles tests/e2e -v -s -m full --keep-lab --minutes $(MINUTES)
+test-more: setup ## The same, but start no further suite after MINUTES
+	@$(VENV)/python -m tests.suites --changed --minutes $(MINUTES)
 
 .PHONY: test-full
-test-full: setup lint unit lab-test ## Run everything: also all role tests and the long end-to-end tests (some hours)
-	@$(PYTEST) tests/e2e tests/roles -v
+test-full: setup ## Run all suites except vm (many hours), or some: SUITES="role-nginx e2e-rollback"
+	@$(VENV)/python -m tests.suites $(SUITES)
 
 .PHONY: lint
 lint: setup ## Check style, types and links
 	@ruff check .
 	@ruff format --check .
-	@mypy src lab tools packages dashboards tests/support tests/bench tests/tools playbooks/callback_plugins
+	@mypy src lab tools packages dashboards tests/support tests/bench tests/suites tests/tools playbooks/callback_plugins
 	@mypy --package ansible_collections.tandem.platform.plugins
 	@cd roles/postgres/files && mypy --config-file $(CURDIR)/pyproject.toml stall_guard
 	@cd roles/pgbackrest/files && mypy --config-file $(CURDIR)/pyproject.toml backups
@@ -60,14 +69,20 @@ lint: setup ## Check style, types and links
 	@cd roles/platform_exporter/files && mypy --config-file $(CURDIR)/pyproject.toml platform_exporter
 	@cd roles/nginx/files && mypy --config-file $(CURDIR)/pyproject.toml renew_certificates.py
 	@$(VENV)/python -m tests.tools.keys --check
-	@$(MAKE) --no-print-directory -C apps check
 	@$(MAKE) --no-print-directory docs
 	@ansible-lint
 
 .PHONY: unit
-unit: setup ## Run the unit tests (seconds), also those of the applications
+unit: setup ## Run the unit tests
 	@$(PYTEST) -n 2 tests/unit
-	@$(MAKE) --no-print-directory -C apps test
+
+.PHONY: apps
+apps: setup ## Check the types of the shop's applications and of the SDK, and run their tests
+	@$(MAKE) --no-print-directory -C apps check test
+
+.PHONY: changed-apps
+changed-apps: setup
+	@$(VENV)/python -m tests.suites --changed apps
 
 .PHONY: configurations
 configurations: setup ## Check the configurations of ever new inventories for MINUTES, or of one: INVENTORY=FILE

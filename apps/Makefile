@@ -15,8 +15,8 @@ WALKS ?=
 
 # Many tests measure timeouts, for which a busy machine can be too slow. What fails beside other tests is repeated alone.
 test: $(VENV)/.complete
-	cd $(ROOT)/apps && { $(VENV)/bin/python -m pytest $(PYTEST_ARGS) || \
-	  $(VENV)/bin/python -m pytest -q --last-failed --last-failed-no-failures none; }
+	cd $(ROOT)/apps && { $(VENV)/bin/python -m pytest $(PYTEST_ARGS) || { echo "== Repeating alone what failed"; \
+	  $(VENV)/bin/python -m pytest -v --last-failed --last-failed-no-failures none; }; }
 
 # Walks through the shop's pages in Chromium; needs Node.js. WALKS chooses some by name.
 browser: $(VENV)/.complete browser-tools

@@ -1,4 +1,4 @@
-"""The molecule scenario of every role, those of recently changed roles first: `make molecule`."""
+"""The molecule scenario of every role: `make molecule`."""
 
 import os
 import subprocess
@@ -8,24 +8,11 @@ import pytest
 
 from tests.support.playbook import ROOT
 
-RECENT = "3 days ago"
-
-
-def changed_files():
-    """Files of recent commits, newest first."""
-    command = ["git", "log", f"--since={RECENT}", "--format=", "--name-only"]
-    return subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout.splitlines()
-
-
-def roles():
-    """All roles; the order says which matter most when time is short."""
-    changed = [path.split("/")[1] for path in changed_files() if path.startswith(("roles/", "molecule/"))]
-    every = sorted(path.parent.name for path in (ROOT / "molecule").glob("*/converge.yml"))
-    return [name for name in dict.fromkeys([*changed, *every]) if name in every]
+ROLES = sorted(path.parent.name for path in (ROOT / "molecule").glob("*/converge.yml"))
 
 
 @pytest.mark.full
-@pytest.mark.parametrize("role", roles())
+@pytest.mark.parametrize("role", ROLES)
 def test_role(role):
     started = time.monotonic()
     done = subprocess.run(
