@@ -63,11 +63,7 @@ lint: setup ## Check style, types and links
 	@ruff format --check .
 	@mypy src lab tools packages dashboards tests/support tests/bench tests/suites tests/tools playbooks/callback_plugins
 	@mypy --package ansible_collections.tandem.platform.plugins
-	@cd roles/postgres/files && mypy --config-file $(CURDIR)/pyproject.toml stall_guard
-	@cd roles/pgbackrest/files && mypy --config-file $(CURDIR)/pyproject.toml backups
-	@cd roles/service/files && mypy --config-file $(CURDIR)/pyproject.toml timer_runner
-	@cd roles/platform_exporter/files && mypy --config-file $(CURDIR)/pyproject.toml platform_exporter
-	@cd roles/nginx/files && mypy --config-file $(CURDIR)/pyproject.toml renew_certificates.py
+	@tools/check-programs.sh
 	@$(VENV)/python -m tests.tools.keys --check
 	@$(MAKE) --no-print-directory docs
 	@ansible-lint
