@@ -36,6 +36,7 @@ from . import (
     left_out,
     not_fetched,
     npm,
+    packaging_hooks,
     pip,
     programs,
     runtimes,
@@ -342,7 +343,7 @@ class _Maker:
                 remove_mark(source / "pyproject.toml")
                 version = git.version_environment(project.folder)
                 try:
-                    pip.build(source, output, backends, self.sandbox, version)
+                    packaging_hooks.build(source, output, backends, self.sandbox, version)
                 except pip.PipError as error:
                     raise pip.PipError(f"{error}\n{AS_FOLDER}") from None
             else:

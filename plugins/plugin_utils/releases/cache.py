@@ -4,6 +4,7 @@
 
     wheels/<sha256>/<file>      every wheel that a release may need, once
     backends/<hash>/            the wheels of a lock of build backends, for the controller's Python
+    backends/<hash>-<hash>/     a virtual environment with those that a project requires
     built/<hash>.json           which wheel was built from a project folder with this content
     left-out/<hash>.json        the files of the project that this wheel does not have
     static/<hash>.tar           the static files that were made with that wheel, where there are any

@@ -59,7 +59,7 @@ def _download(requirements: str, destination: Path, options: Sequence[str], sand
     file = destination / "requirements.txt"
     file.write_text(requirements, encoding="utf-8")
     environment = build_inputs.for_pip(os.environ, sandbox.reads or ()) if sandbox.branch else os.environ
-    _run(
+    run(
         [*_command(), "download", "--dest", str(destination), *options, "-r", str(file)],
         destination,
         environment,
@@ -67,25 +67,36 @@ def _download(requirements: str, destination: Path, options: Sequence[str], sand
     file.unlink()
 
 
+def install_backends(requires: Sequence[str], prefix: Path, backends: Path, sandbox: Sandbox) -> None:
+    """Install build requirements from a folder of wheels into a virtual environment. Raises `PipError`."""
+    if requires:
+        words = ["--python", str(prefix / "bin/python"), "install", *_only(backends), "--", *requires]
+        run(sandbox.wrap([*_command(), *words], prefix, [backends]), prefix, _without_settings(sandbox))
+
+
 def build(
     folder: Path, destination: Path, backends: Path, sandbox: Sandbox, variables: Mapping[str, str]
 ) -> None:
-    """Build a folder's own wheel with the build backends of a folder of wheels. Raises `PipError`.
+    """Build a folder's own wheel, also if its backend asks for further packages of `backends`. Raises `PipError`.
 
     `variables`: part of the environment, unless the user has set them.
     """
     # The controller's Python builds it, but it is the hosts' Python that must fulfil requires-python.
     options = ["--use-pep517", "--no-deps", "--ignore-requires-python", "--wheel-dir", str(destination)]
-    # pip passes these on to the environment in which it builds, so that only locked packages get there.
-    options += ["--no-index", "--find-links", str(backends), "--no-cache-dir"]
-    command = sandbox.wrap([*_command(), "wheel", *options, str(folder)], folder.parent, [backends])
-    # The machine's settings could add an index.
+    command = [*_command(), "wheel", *options, *_only(backends), str(folder)]
+    environment = {**variables, **_without_settings(sandbox)}
+    run(sandbox.wrap(command, folder.parent, [backends]), folder.parent, environment)
+
+
+def _only(backends: Path) -> list[str]:
+    """Return the options with which only locked packages get into the environment of a build."""
+    return ["--no-index", "--find-links", str(backends), "--no-cache-dir"]
+
+
+def _without_settings(sandbox: Sandbox) -> dict[str, str]:
+    """Return the variables of a build without the machine's settings of pip, which could add an index."""
     own = {name: value for name, value in sandbox.environment().items() if not name.startswith("PIP_")}
-    environment = {**variables, **own}
-    try:
-        _run(command, folder.parent, environment | {"PIP_CONFIG_FILE": os.devnull})
-    except PipError as error:
-        raise PipError(f"{error}{sandbox.advice(str(error))}") from None
+    return own | {"PIP_CONFIG_FILE": os.devnull}
 
 
 def without_wheel(message: str) -> str:
@@ -106,7 +117,8 @@ def _command() -> list[str]:
     )
 
 
-def _run(command: Sequence[str], folder: Path, environment: Mapping[str, str]) -> None:
+def run(command: Sequence[str], folder: Path, environment: Mapping[str, str], name: str = "pip") -> None:
+    """Run pip or a build in a folder. Raises `PipError`, whose message calls it `name`."""
     done = children.run(
         command,
         cwd=folder,
@@ -118,4 +130,4 @@ def _run(command: Sequence[str], folder: Path, environment: Mapping[str, str]) -
         text=True,
     )
     if done.returncode != 0:
-        raise PipError(f"pip failed:\n{cause(done.stdout)}")
+        raise PipError(f"{name} failed:\n{cause(done.stdout)}")

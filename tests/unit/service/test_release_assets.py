@@ -62,7 +62,7 @@ def app(tmp_path, monkeypatch, write_wheel, seen):
         write_wheel(destination, "shop")
 
     monkeypatch.setattr(releases.pip, "download_backends", lambda *_: None)
-    monkeypatch.setattr(releases.pip, "build", build)
+    monkeypatch.setattr(releases.packaging_hooks, "build", build)
     return App("shop", "folder", str(place))
 
 

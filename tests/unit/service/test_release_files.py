@@ -291,7 +291,7 @@ def test_a_package_from_git_is_built_from_its_commit(tmp_path, write, monkeypatc
         write_wheel(destination, "rules")
 
     monkeypatch.setattr(releases.pip, "download_backends", lambda *_: None)
-    monkeypatch.setattr(releases.pip, "build", build)
+    monkeypatch.setattr(releases.packaging_hooks, "build", build)
     folder = write({"requirements.txt": "", "requirements.lock": line, "app.py": ""})
     (made,) = make_all([App("shop", "folder", str(folder))], Cache(tmp_path / "cache"))
     assert next(wheel["name"] for wheel in json.loads(Path(made.archive).read_text())["wheels"]) == "rules"

@@ -48,7 +48,7 @@ def pip(tmp_path, monkeypatch, write_wheel):
     stand_in = Pip(folder, write_wheel)
     monkeypatch.setattr(releases.pip, "download", stand_in.download)
     monkeypatch.setattr(releases.pip, "download_backends", stand_in.download_backends)
-    monkeypatch.setattr(releases.pip, "build", stand_in.build)
+    monkeypatch.setattr(releases.packaging_hooks, "build", stand_in.build)
     return stand_in
 
 
