@@ -15,8 +15,7 @@ tags:
   - database
   - networking
 repository: https://example.org/tandem/platform
-dependencies:
-  community.crypto: ">=3.0.0"
+dependencies: {}
 build_ignore:
   - .ansible
   - .ansible-lint

@@ -1,4 +1,5 @@
 ---
+# For the tests. The collection itself needs no other.
 collections:
   - name: ansible.posix
     version: ">=2.1.0,<3"

@@ -13,9 +13,7 @@
     - name: Wait for HAProxy processes that use a certificate without a component
       ansible.builtin.wait_for:
         timeout: 60
-      when: >-
-        certificates_signed.results | default([]) | map(attribute='request.item') | selectattr('name', 'equalto', 'haproxy')
-        | selectattr('reason', 'equalto', 'component changed') | length > 0
+      when: certificates_signed.issued.haproxy | default('') == 'component changed'
 
     - name: Deploy HAProxy
       ansible.builtin.import_role:

@@ -8,11 +8,14 @@ from collections.abc import Mapping
 from typing import Any
 
 
+def lookup(action: Any, name: str) -> Any:
+    """Return a lookup for an action."""
+    return action._shared_loader_obj.lookup_loader.get(name, loader=action._loader, templar=action._templar)
+
+
 def secret_lookup(action: Any) -> Any:
     """Return the lookup `tandem.platform.secret` for an action."""
-    return action._shared_loader_obj.lookup_loader.get(
-        "tandem.platform.secret", loader=action._loader, templar=action._templar
-    )
+    return lookup(action, "tandem.platform.secret")
 
 
 def run_action(

@@ -4,11 +4,9 @@ import os
 import re
 import subprocess
 from importlib.metadata import version
-from importlib.util import find_spec
 from pathlib import Path
 
 import pytest
-import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 IMPORTER = "galaxy-importer==0.4.44"
@@ -16,19 +14,11 @@ IMPORTER = "galaxy-importer==0.4.44"
 
 @pytest.fixture(scope="module")
 def run(tmp_path_factory):
-    """Run a command in a new folder, whose `collections` is the only place for collections.
-
-    It has those that `galaxy.yml` requires. The package ansible would add all of the community.
-    """
+    """Run a command in a new folder, whose `collections` is the only place for collections: Tandem needs no other."""
     folder = tmp_path_factory.mktemp("archive")
     (folder / "ansible.cfg").write_text(
         "[defaults]\ncollections_path = collections\ncollections_scan_sys_path = false\n"
     )
-    for name in yaml.safe_load((ROOT / "galaxy.yml").read_text())["dependencies"]:
-        (installed,) = find_spec(f"ansible_collections.{name}").submodule_search_locations
-        link = folder.joinpath("collections", "ansible_collections", *name.split("."))
-        link.parent.mkdir(parents=True, exist_ok=True)
-        link.symlink_to(installed)
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     environment |= {
         "ANSIBLE_CONFIG": str(folder / "ansible.cfg"),
@@ -49,7 +39,7 @@ def run(tmp_path_factory):
 def test_the_archive_deploys_an_inventory_elsewhere(run):
     """Validation derives everything from the inventory; the syntax check loads all playbooks and roles."""
     call, archive = run
-    call("ansible-galaxy", "collection", "install", "--no-deps", "-p", "collections", archive)
+    call("ansible-galaxy", "collection", "install", "-p", "collections", archive)
     addresses = "127.0.0.11 127.0.0.12 127.0.0.13"  # `tandem new` tries to log in
     options = ("--name", "shop.example.org", "--hosts", addresses, "--app", "", "--observability")
     call("tandem", "new", "shop", *options)
@@ -59,8 +49,7 @@ def test_the_archive_deploys_an_inventory_elsewhere(run):
 
 def test_galaxy_accepts_the_archive(run):
     call, archive = run
-    # On a machine that does not reach Galaxy, the collections that this one needs come with the package ansible.
-    tool = ("uv", "tool", "run", "--from", IMPORTER, "--with", f"ansible=={version('ansible')}")
+    tool = ("uv", "tool", "run", "--from", IMPORTER, "--with", f"ansible-core=={version('ansible-core')}")
     output = call(*tool, "python", "-m", "galaxy_importer.main", archive)
     assert "completed successfully" in output
     assert not re.findall(r"^(?:ERROR|WARNING).*", output, re.MULTILINE), output[-4000:]

@@ -13,16 +13,13 @@ ca/ca.key.former stays. It has the digests of former keys, by which hosts know t
 
 from __future__ import annotations
 
-from datetime import timedelta
-
 from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec
 
 from .certificates import now_utc
 from .guarded import AUTHORITY_KEY, FORMER, digest
 from .private_files import files_of
 from .rotation import NEXT, PREVIOUS
+from .signing import sign_authority
 from .store import SecretError, Store, generate
 
 KEY, CERTIFICATE = AUTHORITY_KEY, "ca/ca.pem"
@@ -86,28 +83,6 @@ def retire(store: Store) -> None:
 def successor(present: bytes, private_pem: str) -> bytes:
     """Return the certificate of a new CA, with the name and the lifetime of the present one."""
     former = x509.load_pem_x509_certificate(present)
-    key = serialization.load_pem_private_key(private_pem.encode(), password=None)
-    if not isinstance(key, ec.EllipticCurvePrivateKey):
-        raise SecretError(f"{KEY}{NEXT} is not a key on an elliptic curve")
-    start_at = now_utc() - timedelta(hours=1)
-    usage = dict.fromkeys(
-        (
-            *("digital_signature", "content_commitment", "key_encipherment", "data_encipherment"),
-            *("key_agreement", "encipher_only", "decipher_only"),
-        ),
-        False,
+    return sign_authority(
+        former.subject, private_pem, former.not_valid_after_utc - former.not_valid_before_utc
     )
-    certificate = (
-        x509.CertificateBuilder()
-        .subject_name(former.subject)
-        .issuer_name(former.subject)
-        .public_key(key.public_key())
-        .serial_number(x509.random_serial_number())
-        .not_valid_before(start_at)
-        .not_valid_after(start_at + (former.not_valid_after_utc - former.not_valid_before_utc))
-        .add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
-        .add_extension(x509.KeyUsage(key_cert_sign=True, crl_sign=True, **usage), critical=True)
-        .add_extension(x509.SubjectKeyIdentifier.from_public_key(key.public_key()), critical=False)
-        .sign(key, hashes.SHA256())
-    )
-    return certificate.public_bytes(serialization.Encoding.PEM)

@@ -6,7 +6,7 @@ argument_specs:
       - Creates the CA once, in the secret store on the controller, where its key stays. Issues a
         certificate per host and item, and renews it O(certificates_renew_days) before it expires, or when its names, usages
         or key or the CA have changed. The lookup P(tandem.platform.secret#lookup) generates the private keys, encrypted
-        if a vault password is configured. Needs community.crypto, and its Python library cryptography on the
+        if a vault password is configured. Needs the Python library cryptography on the
         controller only.
       - A host gets C(/etc/tandem/tls/ca.pem), and per item C(/etc/tandem/tls/<name>/certificate.pem), C(key.pem) and
         C(bundle.pem) (certificate and key in one file). Only root and the item's group can read the keys.

@@ -1,9 +1,27 @@
 ---
-- name: Create the certificate authority
-  ansible.builtin.import_tasks: authority.yml
+- name: Issue missing and expiring certificates
+  tandem.platform.certificates:
+    items: "{{ certificates_items }}"
+    directory: "{{ certificates_directory }}"
+    ca_name: "{{ certificates_ca_name }}"
+    ca_valid_days: "{{ certificates_ca_valid_days }}"
+    valid_days: "{{ certificates_valid_days }}"
+    renew_days: "{{ certificates_renew_days }}"
+  register: certificates_signed
 
-- name: Issue certificates
-  ansible.builtin.import_tasks: issue.yml
+# The packages that create these groups are installed later; they use existing groups.
+- name: Create the groups that read keys
+  tandem.platform.accounts:
+    groups: "{{ certificates_items | map(attribute='group') | list }}"
 
-- name: Deploy certificates
-  ansible.builtin.import_tasks: deploy.yml
+- name: Deploy the certificates and remove unused ones
+  tandem.platform.files:
+    directories: "{{ __certificates_entries.directories }}"
+    files: "{{ __certificates_entries.files }}"
+  vars:
+    # Check mode has issued nothing.
+    __certificates_pending: "{{ certificates_signed if ansible_check_mode else {'issued': {}, 'authority': ''} }}"
+    __certificates_entries: >-
+      {{ certificates_items | tandem.platform.certificate_entries(
+           certificates_directory, inventory_hostname, __certificates_pending.issued | list, __certificates_pending.authority != '') }}
+  register: __certificates_placed
