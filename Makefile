@@ -80,6 +80,12 @@ apps: setup ## Check the types of the shop's applications and of the SDK, and ru
 changed-apps: setup
 	@$(VENV)/python -m tests.suites --changed apps
 
+.PHONY: newest-core
+newest-core: setup ## Test the plugins with the newest supported ansible-core; needs python3.13 or newer on PATH
+	@uv venv -q --allow-existing --no-python-downloads --python '>=3.13' .cache/newest-core
+	@uv pip install -q --python .cache/newest-core --group dev --editable . --overrides <(echo ansible==15.0.0)
+	@PATH=$(CURDIR)/.cache/newest-core/bin:$$PATH pytest -n 2 tests/unit/plugins tests/unit/cli/test_reading.py
+
 .PHONY: configurations
 configurations: setup ## Check the configurations of ever new inventories for MINUTES, or of one: INVENTORY=FILE
 	@$(VENV)/python -m tests.unit.configurations $(or $(INVENTORY),--minutes $(MINUTES))

@@ -84,6 +84,12 @@ SUITES = (
         "e2e", ("make", "e2e"), (*PRODUCT, "tests/e2e/", "apps/", "sdk/", "lab/", "inventories/"), in_ci=True
     ),
     Suite("apps", ("make", "apps"), ("apps/", "sdk/")),
+    Suite(
+        "newest-core",
+        ("make", "newest-core"),
+        ("plugins/action/", "plugins/callback/", "meta/"),
+        ("ansible_",),
+    ),
     Suite("lab", ("make", "lab-test"), ("tests/lab/", "lab/")),
     Suite(
         "collection", ("make", "collection"), ("tests/collection/", "galaxy.yml", "meta/", "plugins/modules/")
