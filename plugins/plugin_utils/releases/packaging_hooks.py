@@ -49,7 +49,7 @@ def build(
     `variables`: part of the environment, unless the user has set them.
     """
     system = tomllib.loads(read_text(folder / "pyproject.toml")).get("build-system", {})
-    environment = {**variables, **sandbox.environment()}
+    environment = {**variables, **pip.build_environment(sandbox)}
     environment.pop("PYTHONPATH", None)
     try:
         prefix = _environment(backends, system.get("requires", DEFAULT), sandbox)

@@ -71,7 +71,7 @@ def install_backends(requires: Sequence[str], prefix: Path, backends: Path, sand
     """Install build requirements from a folder of wheels into a virtual environment. Raises `PipError`."""
     if requires:
         words = ["--python", str(prefix / "bin/python"), "install", *_only(backends), "--", *requires]
-        run(sandbox.wrap([*_command(), *words], prefix, [backends]), prefix, _without_settings(sandbox))
+        run(sandbox.wrap([*_command(), *words], prefix, [backends]), prefix, build_environment(sandbox))
 
 
 def build(
@@ -84,7 +84,7 @@ def build(
     # The controller's Python builds it, but it is the hosts' Python that must fulfil requires-python.
     options = ["--use-pep517", "--no-deps", "--ignore-requires-python", "--wheel-dir", str(destination)]
     command = [*_command(), "wheel", *options, *_only(backends), str(folder)]
-    environment = {**variables, **_without_settings(sandbox)}
+    environment = {**variables, **build_environment(sandbox)}
     run(sandbox.wrap(command, folder.parent, [backends]), folder.parent, environment)
 
 
@@ -93,7 +93,7 @@ def _only(backends: Path) -> list[str]:
     return ["--no-index", "--find-links", str(backends), "--no-cache-dir"]
 
 
-def _without_settings(sandbox: Sandbox) -> dict[str, str]:
+def build_environment(sandbox: Sandbox) -> dict[str, str]:
     """Return the variables of a build without the machine's settings of pip, which could add an index."""
     own = {name: value for name, value in sandbox.environment().items() if not name.startswith("PIP_")}
     return own | {"PIP_CONFIG_FILE": os.devnull}

@@ -72,6 +72,12 @@ open("shop/found", "w").write(str([*found, os.access(sys.prefix, os.W_OK)]))
     assert build(OWN, own)["shop/found"] == b"[True, False, False, False]"
 
 
+def test_a_build_does_not_see_the_settings_of_pip(build, monkeypatch):
+    monkeypatch.setenv("PIP_INDEX_URL", "https://ann:dummy@127.0.0.1/simple")
+    own = "import os\nopen('shop/found', 'w').write(os.environ.get('PIP_INDEX_URL', ''))"
+    assert build(OWN, own)["shop/found"] == b""
+
+
 def test_a_backend_gets_the_further_packages_that_it_asks_for(build):
     own = """
 from flit_core import buildapi
