@@ -186,7 +186,7 @@ def run_playbook(
             try:
                 loader, inventory, variables = super()._play_prereqs()
                 self.get_host_list(inventory, context.CLIARGS["subset"])
-            except AnsibleError as error:
+            except Exception as error:
                 raise give_up from error
             HostVars(inventory=inventory, variable_manager=variables, loader=loader)  # adds `hostvars`
             prepare(inventory, variables)

@@ -25,6 +25,7 @@ from ansible.utils.display import Display
 from tandem_cli.versions import COLLECTION, collection_folder
 
 display = Display()
+INTERNALS = "plugins/plugin_utils/ansible_internals.py"
 
 
 class NeedsPlaybook(BaseException):
@@ -93,8 +94,10 @@ def read(playbook: str, arguments: list[str]) -> int:
     `arguments` are those of ansible-playbook.
     """
     folder = collection_folder()
-    if folder is None or not (path := folder / "plugins/plugin_utils/ansible_internals.py").exists():
+    needed = (INTERNALS, f"playbooks/reads/{playbook}.yml")
+    if folder is None or not all((folder / name).exists() for name in needed):
         raise NeedsPlaybook("the collection is missing, or an earlier version")
+    path = folder / INTERNALS
     # Not imported by its name: Ansible installs its own loader for collections when it starts.
     internals = ModuleType(path.stem)
     try:
