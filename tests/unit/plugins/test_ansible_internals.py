@@ -2,6 +2,7 @@
 
 import ast
 import json
+import os
 import subprocess
 import sys
 from pathlib import Path
@@ -171,6 +172,7 @@ def test_run_playbook(player, options, expected):
     done = subprocess.run(
         [sys.executable, "-c", COMMAND, internals.__file__, "--inventory=here,", *options],
         cwd=player.directory,
+        env={**os.environ, "ANSIBLE_CONFIG": str(player.directory / "ansible.cfg")},
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,

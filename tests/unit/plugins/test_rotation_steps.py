@@ -2,6 +2,7 @@
 
 import json
 import time
+from datetime import timedelta
 from pathlib import Path
 
 import pytest
@@ -19,6 +20,8 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.store impo
     generate,
     public_key,
 )
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes, serialization
 
 CLIENT, SIGNING_KEY = "gateway/clients/partner", "services/shop/jwt_key"
 NAMES = ["ca/ca.key", CLIENT, "postgres/shop", SIGNING_KEY]
@@ -36,19 +39,19 @@ def store(tmp_path):
     )
     for name in NAMES:
         store.get(name, "ec-p256" if name.endswith("key") else "random")
-    template = authority.x509.CertificateBuilder()
-    key = authority.serialization.load_pem_private_key(store.read("ca/ca.key"), password=None)
-    name = authority.x509.Name([authority.x509.NameAttribute(authority.x509.NameOID.COMMON_NAME, "Tandem")])
+    template = x509.CertificateBuilder()
+    key = serialization.load_pem_private_key(store.read("ca/ca.key"), password=None)
+    name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "Tandem")])
     first = (
         template.subject_name(name)
         .issuer_name(name)
         .public_key(key.public_key())
         .serial_number(1)
         .not_valid_before(certificates.now_utc())
-        .not_valid_after(certificates.now_utc() + authority.timedelta(days=3650))
-        .sign(key, authority.hashes.SHA256())
+        .not_valid_after(certificates.now_utc() + timedelta(days=3650))
+        .sign(key, hashes.SHA256())
     )
-    store.write("ca/ca.pem", first.public_bytes(authority.serialization.Encoding.PEM))
+    store.write("ca/ca.pem", first.public_bytes(serialization.Encoding.PEM))
     store.write("certificates/a/postgres.key", generate("ec-p256").encode())
     return store
 
@@ -89,7 +92,7 @@ def test_all_are_changed_in_three_steps(store):
     assert trusted(store) == both
     assert new in both
     assert new != old
-    assert certificates._matches(authority.x509.load_pem_x509_certificate(new), store.read("ca/ca.key"))
+    assert certificates._matches(x509.load_pem_x509_certificate(new), store.read("ca/ca.key"))
     assert store.read("certificates/a/postgres.key") != issued
     assert [name for name in NAMES if store.read(name) == before[name]] == []
 
