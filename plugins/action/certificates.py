@@ -42,10 +42,8 @@ class ActionModule(ActionBase):
         variables = task_vars or {}
         result: dict[str, Any] = super().run(tmp, variables)
         _, given = self.validate_argument_spec(argument_spec=OPTIONS)
-        host, store = (
-            variables["inventory_hostname"],
-            secret_lookup(self).store(variables, given["directory"]),
-        )
+        host = variables["inventory_hostname"]
+        store = secret_lookup(self).store(variables, given["directory"])
         days = {name: given[name] for name in ("valid_days", "renew_days")}
         options = {"variables": variables, "directory": str(store.directory), "host": host, **days}
         due = partial(lookup(self, "tandem.platform.certificates_due").run, **options)

@@ -6,9 +6,8 @@ import time
 
 import pytest
 
+from tests.suites.table import ROLES
 from tests.support.playbook import ROOT
-
-ROLES = sorted(path.parent.name for path in (ROOT / "molecule").glob("*/converge.yml"))
 
 
 @pytest.mark.full

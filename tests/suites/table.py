@@ -8,6 +8,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 PRODUCT = ("roles/", "plugins/", "playbooks/", "src/", "meta/", "site.yml")
+ROLES = sorted(path.parent.name for path in ROOT.glob("molecule/*/converge.yml"))
 
 
 class Needs(IntEnum):
@@ -99,7 +100,7 @@ SUITES = (
     Suite("kills", ("make", "kills", "ROUNDS=1"), ("tests/kills/",), ("playbooks/", "rotation", "restore")),
     upgrade("99bccd7d"),
     upgrade("ed14efa"),
-    *(role(path.parent.name) for path in sorted(ROOT.glob("molecule/*/converge.yml"))),
+    *map(role, ROLES),
     end_to_end("0_applications", "releases/ src/ builds", Needs.NOTHING, ("tests/e2e/apps/",)),
     end_to_end("0_checkouts", "review deployment_record deploy_lock", Needs.NOTHING),
     end_to_end("0_mistakes", "secret branches boundary", Needs.NOTHING),
