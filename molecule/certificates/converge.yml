@@ -26,9 +26,17 @@
             type: ECC
             curve: secp256r1
 
+        - name: Request a certificate for the name of the site
+          community.crypto.openssl_csr:
+            path: "{{ own }}/request.pem"
+            privatekey_path: "{{ own }}/key.pem"
+            subject_alt_name: [DNS:shop.tandem.test]
+            mode: "0644"
+
         - name: Sign the certificate
           community.crypto.x509_certificate:
             provider: selfsigned
+            csr_path: "{{ own }}/request.pem"
             path: "{{ own }}/certificate.pem"
             privatekey_path: "{{ own }}/key.pem"
             mode: "0644"

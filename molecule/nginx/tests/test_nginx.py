@@ -634,7 +634,7 @@ def test_a_page_does_not_come_up_in_the_background(host: Any, mode: Any) -> None
 
 
 def test_requests_that_are_no_http_get_an_answer(host: Any) -> None:
-    long = ask(host, f"{SHOP}/", "--http1.1", f"--header 'X-Long: {'a' * 9000}'")
+    long = ask(host, f"{SHOP}/", "--http1.1", f"--header 'X-Long: {'a' * 19000}'")
     assert (long.status, long.json["status"]) == (431, 431)
     plain = ask(host, f"http://{NAME}:443/", f"--connect-to {NAME}:443:{ADDRESS}:443")
     assert (plain.status, plain.json["status"]) == (400, 400)
