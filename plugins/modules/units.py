@@ -119,9 +119,17 @@ def make(steps: list[Step], done: list[Step]) -> None:
         # `reload` fails if a unit has ended since its state was read; this one then does nothing.
         command = "try-reload-or-restart" if verb == "reload" else verb
         result = systemd.run([command, *options, "--", *names])
+        if result.returncode != 0 and verb in ("start", "restart") and _worth_another_start(names):
+            result = systemd.run(["start", "--", *names])
         if result.returncode != 0:
             raise systemd.UnitError(_refusal(verb, names, result.stderr.strip() or result.stdout.strip()))
         done.append((verb, names))
+
+
+def _worth_another_start(names: list[str]) -> bool:
+    """Return whether all units that did not start have failed for a reason outside their programs."""
+    down = [seen for seen in systemd.show(names).values() if not seen.running]
+    return bool(down) and all(seen.start_unconfirmed for seen in down)
 
 
 def _refusal(verb: str, names: list[str], said: str) -> str:

@@ -23,6 +23,7 @@ PROPERTIES = (
     "NeedDaemonReload",
     "CanReload",
     "StatusText",
+    "Type",
 )
 STATES = ("started", "stopped", "restarted", "reloaded", "reloaded_if_running")
 NEED_A_FILE = {"started", "restarted", "reloaded"}
@@ -78,6 +79,15 @@ class Found:
     stale: bool = False
     can_reload: bool = True
     status_text: str = ""
+    type: str = ""
+
+    @property
+    def start_unconfirmed(self) -> bool:
+        """Whether a start of `Type=exec` timed out. The program has no part in that, so another start can succeed.
+
+        systemd can miss the start of the program if it reloads at that moment.
+        """
+        return self.type == "exec" and self.result == "timeout" and not self.running
 
     @property
     def masked(self) -> bool:
@@ -175,6 +185,7 @@ def _parse(block: str) -> Found:
         stale=values.get("NeedDaemonReload") == "yes",
         can_reload=values.get("CanReload") != "no",
         status_text=values.get("StatusText", ""),
+        type=values.get("Type", ""),
     )
 
 

@@ -213,8 +213,9 @@ class Systemd:
         self.call("enable", "--quiet", "--no-reload", "--", *units)
 
     def disable_units(self, *units: str) -> None:
-        """Have units not start at boot any more."""
+        """Have units not start at boot any more. systemd reports them as enabled until `reload`."""
         self.call("disable", "--quiet", "--no-reload", "--", *units)
+        self._unread = True
 
     def template(self, service: str) -> str | None:
         """Return the text of the installed template, or None."""
