@@ -130,6 +130,7 @@ verb, *names = [word for word in sys.argv[1:] if not word.startswith("--")]
 with (home / "calls").open("a") as calls:
     print(verb, *names, file=calls)
 KEYS = {"load": "LoadState", "active": "ActiveState", "sub": "SubState", "file": "UnitFileState"}
+KEYS |= {"type": "Type", "result": "Result"}
 if verb == "show":
     for name in names:
         unit = {"load": "not-found", "active": "inactive", "sub": "dead", "file": "", **units.get(name, {})}
@@ -140,6 +141,10 @@ for name in names if verb != "show" else []:
         unit["active"], unit["sub"] = "activating", "auto-restart"
     if verb == "reload" and unit["active"] != "active":
         sys.exit(f"{name} is not active, cannot reload.")
+    if verb in ("start", "restart") and unit.get("timeouts"):
+        unit.update(active="activating", sub="auto-restart", result="timeout", timeouts=unit["timeouts"] - 1)
+        (home / "units.json").write_text(json.dumps(units))
+        sys.exit(f"Job for {name} failed because a timeout was exceeded.")
     if verb in ("start", "restart"):
         unit["active"], unit["sub"] = ("failed", "failed") if unit.get("broken") else ("active", "running")
     elif verb == "stop":
@@ -206,6 +211,17 @@ def test_a_unit_that_does_not_exist_yet_is_predicted_but_not_run(machine):
     failed = machine.units(wanted)
     assert failed["failed"]
     assert "a.service does not exist on this host. Next:" in failed["msg"]
+
+
+@pytest.mark.parametrize(
+    ("kind", "timeouts", "starts", "fails"),
+    [("exec", 1, 1, False), ("exec", 2, 1, True), ("notify", 1, 0, True)],
+)
+def test_a_start_that_systemd_missed_is_repeated_once(machine, kind, timeouts, starts, fails):
+    machine.has(a={"load": "loaded", "type": kind, "timeouts": timeouts})
+    done = machine.units([{"name": "a.service", "state": "restarted"}])
+    assert done.get("failed", False) == fails
+    assert machine.calls() == ["restart a.service", *["start a.service"] * starts]
 
 
 def test_a_unit_that_fails_is_shown_with_its_journal(machine):

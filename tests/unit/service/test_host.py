@@ -181,6 +181,17 @@ def test_revision_of_a_process_that_hides_it_is_unknown(host):
     assert host.systemd.instance("users", 1).revision == ""
 
 
+def test_systemd_is_reloaded_after_each_disabled_instance(host):
+    for number in (1, 2):
+        host.systemd.drop("users", [number])
+    assert [call.split()[0] for call in host.calls()] == [
+        "stop",
+        "disable",
+        "daemon-reload",
+        "reset-failed",
+    ] * 2
+
+
 def test_refusals_of_systemd_are_told(host):
     host.units["users@1.service"] = {"refuses": "stop"}
     host.save()
