@@ -191,7 +191,7 @@ ROUTERS = Row(
             units.NONE,
             Query(
                 "max by (host, proxy, server, state)"
-                f' (haproxy_server_status{{{S},state=~"DOWN|NOLB|MAINT|DRAIN"}}) == 1'
+                f' (haproxy_server_status{{{S},server!="i0",state=~"DOWN|NOLB|MAINT|DRAIN"}}) == 1'
             ),
             hidden=("Value",),
             empty="all servers are available",

@@ -48,6 +48,7 @@
         apps:
           - {service: hello, source_kind: folder, source: "{{ molecule_app }}"}
           - {service: solo, source_kind: folder, source: "{{ molecule_app }}"}
+          - {service: single, source_kind: folder, source: "{{ molecule_app }}"}
           - {service: worker, source_kind: folder, source: "{{ molecule_app }}"}
           - {service: watched, source_kind: folder, source: "{{ molecule_app }}"}
           - {service: errand, source_kind: folder, source: "{{ molecule_app }}"}

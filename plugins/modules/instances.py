@@ -26,7 +26,8 @@ description:
   - An instance is out of date if its process runs another revision (release, environment, secrets
     and unit) than the deployed one; files on disk are not compared.
   - Before an instance is restarted, the host's load balancer drains it.
-    Before the last usable instance of a service on a host is restarted, edges and other hosts send the service's
+    While the last usable instance of a service on a host restarts, a spare instance with the number 0 gets the
+    requests, if the load balancer has a server for it. Otherwise, edges and other hosts send the service's
     requests to other hosts. On hosts without a load balancer, instances are restarted directly.
   - systemd or a separate supervisord runs the instances of a service. After a change of the manager,
     instances move in the
@@ -165,14 +166,13 @@ def roller(parameters: dict[str, Any]) -> Roller:
     return Roller(Managers(Systemd()), haproxy, times, alone=frozenset(parameters["alone"]))
 
 
-def run(parameters: dict[str, Any], check_mode: bool) -> dict[str, Any]:
+def run(acting: Roller, parameters: dict[str, Any], check_mode: bool) -> dict[str, Any]:
     """Apply the state and return the result."""
     services = [Expected.read(values) for values in parameters["services"]]
     if parameters["state"] not in ("present", "current", "replaced", "canary"):
         all_of_them = parameters["state"] in ("drained", "ready")
         names = host.deployed() if all_of_them else parameters["names"]
         services = [Expected.read(host.manifest(name)) for name in names]
-    acting = roller(parameters)
     verb = verbs.VERBS[parameters["state"]]
     if check_mode:
         return verb(acting, services, True)
@@ -195,10 +195,13 @@ def run(parameters: dict[str, Any], check_mode: bool) -> dict[str, Any]:
 def main() -> None:
     """Run the requested action and report the result."""
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
+    acting = roller(module.params)
     try:
-        result = run(module.params, module.check_mode)
+        result = run(acting, module.params, module.check_mode)
     except (RollError, SystemdError, HaproxyError, host.HostError) as error:
         module.fail_json(msg=str(error))
+    for warning in acting.without_spare.values():
+        module.warn(warning)
     module.exit_json(**result)
 
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
+from functools import cached_property
 from importlib import import_module
 from pathlib import Path
 from typing import Any, Literal
@@ -18,6 +19,7 @@ from .model.catalog import Catalog
 from .model.inventory import Host, Inventory
 from .model.service import Service
 from .model.settings import Platform
+from .model.spares import spare_ports
 from .model.timeout_profiles import Profile
 from .problems import Report
 
@@ -35,6 +37,11 @@ class Model:
     deployed: frozenset[str] = frozenset()
     # Hosts on which earlier runs have deployed Postgres.
     former_hosts: tuple[str, ...] = ()
+
+    @cached_property
+    def spare_ports(self) -> Mapping[str, int]:
+        """The ports of the spare instances, by service."""
+        return spare_ports(self.catalog.services, reserved_ports(self.components))
 
     def runs(self, component: str, used: bool) -> bool:
         """Return whether an optional component runs: it is used, or was, and may still have data."""

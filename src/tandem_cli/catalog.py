@@ -136,6 +136,7 @@ def comment(key: str, keys: Mapping[str, Any]) -> str:
     text = {
         "broker": "its address is in BROKER_URL",
         "database": "its address is in DATABASE_URL",
+        "update_order": "two processes share the volume during a release",
         "uploads": "everybody can read these files",
         "strip_prefix": "the service receives paths without the route",
     }.get(key, "")

@@ -178,6 +178,8 @@ def entry(
         f"/srv/{SERVICE}/{name}:{name}:{'rw' if name.rpartition('/')[0] in folders else 'rw,backup'}"
         for name in folders
     ]
+    if folders == [MEDIA_ROOT]:
+        keys["update_order"] = "start-first"
     keys["build"] = {"commands": commands, "check": [program, "check", "--deploy"], **build}
     return {key: value for key, value in keys.items() if value}, text + (
         "" if settings.value("LOGGING") else LOGGING

@@ -76,6 +76,15 @@ molecule_solo:
   secrets:
     - {name: verification_key, path: services/hello/signing_key, kind: ec-p256, public: true}
   depends_on: [hello]
+molecule_single:
+  name: single
+  user: svc-single
+  unit: single
+  port: 5140
+  spare_port: 5141
+  wsgi: hello.wsgi:app
+  threads: 2
+  health: /health/ready
 molecule_worker:
   name: worker
   user: svc-worker

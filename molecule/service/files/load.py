@@ -17,6 +17,7 @@ RATE = 10.0
 CHECK_SECONDS, FALL, RISE = 1.0, 2, 2
 PATHS = {
     "hello": ["/hello/", "/hello/slow/0.3"],
+    "single": ["/hello/", "/hello/slow/0.3"],
     "solo": ["/hello/"],
     "watched": ["/hello/", "/hello/slow/0.3"],
 }

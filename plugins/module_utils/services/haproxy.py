@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """The host's load balancer: HAProxy's runtime interface, which drains and enables instances and services.
 
-In HAProxy, service x is the backend svc_x, and its instances are the servers i1, i2, …. A service in the drain
-map answers 503 to the health checks of edges and other hosts, so that they send its requests elsewhere.
+In HAProxy, service x is the backend svc_x, and its instances are the servers i0 (the spare one), i1, i2, ….
+A service in the drain map answers 503 to the health checks of edges and other hosts, so that they send its requests
+elsewhere.
 
 Streams are WebSockets and the connections of EventSource, whose clients connect again by themselves. They have the
 backend streams_x, which follows svc_x. If instances have threads, streams are in svc_x, and the table open_streams
@@ -37,6 +38,7 @@ class Server:
 
     status: str
     sessions: int
+    port: int = 0
 
     @property
     def usable(self) -> bool:
@@ -97,7 +99,8 @@ class Haproxy:
         rows, streams = list(self._rows(REQUESTS)), self._open_streams()
         for service, number, row in rows:
             sessions = int(row["scur"] or 0) + int(row["qcur"] or 0) - streams.get((service, number), 0)
-            found.setdefault(service, {})[number] = Server(row["status"], max(sessions, 0))
+            port = int(row.get("addr", "").rpartition(":")[2] or 0)
+            found.setdefault(service, {})[number] = Server(row["status"], max(sessions, 0), port)
         return found
 
     def _open_streams(self) -> dict[tuple[str, int], int]:

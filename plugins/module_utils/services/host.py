@@ -57,6 +57,13 @@ def timer_text(service: str, revision: str) -> str | None:
     return read_text(SETTINGS / service / "revisions" / revision / "timer")
 
 
+def write_port(service: str, revision: str, number: int, port: int) -> None:
+    """Tell an instance of a revision its port. Raises `OSError`."""
+    path = SETTINGS / service / "revisions" / revision / f"instance-{number}"
+    path.write_text(f"PORT={port}\n", encoding="utf-8")
+    path.chmod(0o644)
+
+
 def read_text(path: Path) -> str | None:
     """Return a file's text, None when there is no such file."""
     try:

@@ -40,6 +40,7 @@ PROPERTIES = (
 )
 JOURNAL_LINES = 500  # in which the cause of a failure is looked for
 CALL_SECONDS = 180
+SPARE = 0  # the number of the instance that serves while the only other one restarts
 # A service, one of its instances, and the revision that it shall run.
 Target = tuple[str, int, str]
 UNITS_REVISION = re.compile(r"/revisions/([0-9a-f]+)/")
@@ -341,7 +342,8 @@ class Systemd:
         """Stop and disable instances."""
         if not numbers:
             return
-        self.stop(service, numbers, at_boot=False)
+        # The spare instance is never enabled, which saves a reload.
+        self.stop(service, numbers, at_boot=list(numbers) == [SPARE])
         for number in numbers:
             self.release(service, number)
         self.reload()

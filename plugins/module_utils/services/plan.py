@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from .haproxy import Server
-from .instances import Instance, Target
+from .instances import SPARE, Instance, Target
 
 
 @dataclass(frozen=True)
@@ -18,6 +18,7 @@ class Expected:
 
     `instances` is their number, or with `autoscale` the most that there can be. `autoscale` has `min`, `max`,
     `metric` and `per_instance`. `release_of` is the service whose release it runs: itself, unless it is a part.
+    `spare_port`: of the spare instance, 0 while it is not known.
     """
 
     name: str
@@ -31,6 +32,7 @@ class Expected:
     timer: bool = False
     autoscale: Mapping[str, Any] | None = None
     release_of: str = ""
+    spare_port: int = 0
 
     @staticmethod
     def read(values: Mapping[str, Any]) -> Expected:
@@ -56,7 +58,8 @@ class Expected:
 
     def address(self, number: int) -> tuple[int, str, str] | None:
         """Return port, path and host name of an instance's health, None where it has none."""
-        return (self.port + number - 1, self.health, self.health_host) if self.port and self.health else None
+        port = self.spare_port if number == SPARE else self.port and self.port + number - 1
+        return (port, self.health, self.health_host) if port and self.health else None
 
 
 @dataclass(frozen=True)
@@ -72,6 +75,8 @@ class Plan:
     put_back: tuple[int, ...] = ()
     # What is left of them under the other manager.
     leave: tuple[int, ...] = ()
+    # An interrupted run has left the spare instance, and no restart needs it.
+    spare: bool = False
     # Not shown to people: which unit file systemd would start them by.
     hold: tuple[int, ...] = ()
     let_go: tuple[int, ...] = ()
@@ -107,6 +112,7 @@ def plan(
     running = {number for number in numbers if number in by_number and by_number[number].running}
     current = (service.manager, service.revision)
     old = {n for n in running if (by_number[n].manager, by_number[n].revision) != current}
+    surplus = {n for n in by_number if n not in numbers and not by_number[n].gone}
     other = {instance.number: instance for instance in beside}
     template = not service.timer and (wanted_unit is None or wanted_unit != installed_unit)
     return Plan(
@@ -115,7 +121,8 @@ def plan(
         enable=tuple(n for n in always if n not in by_number or not by_number[n].enabled),
         start=tuple(n for n in always if n not in running),
         restart=tuple(sorted(old)),
-        stop=tuple(sorted(n for n in by_number if n not in numbers and not by_number[n].gone)),
+        stop=tuple(sorted(surplus - {SPARE})),
+        spare=SPARE in surplus and not old,
         leave=tuple(sorted(other)),
         put_back=tuple(
             n for n in sorted(running - old) if n in always and n in servers and servers[n].drained
@@ -140,4 +147,5 @@ def restarts(plans: Sequence[Plan]) -> list[str]:
 
 def at_once(plans: Sequence[Plan]) -> list[str]:
     """Return what disturbs no request, and is done on all hosts at the same time."""
-    return [line for item in plans for line in item.lines("leave", "enable", "start", "stop", "put_back")]
+    lines = [line for item in plans for line in item.lines("leave", "enable", "start", "stop", "put_back")]
+    return lines + [f"stop {item.service.name}@{SPARE}" for item in plans if item.spare]

@@ -17,7 +17,7 @@ from threading import Timer
 
 from .haproxy import Haproxy, HaproxyError
 from .health import problem as health_problem
-from .instances import Instance, Target
+from .instances import SPARE, Instance, Target
 from .managers import Manager, Managers
 from .plan import Expected, Plan, usable_elsewhere
 
@@ -75,7 +75,10 @@ class Clock:
 
 @dataclass
 class Roller:
-    """Applies plans. `alone`: services that run only on this host, so that callers have no alternative."""
+    """Applies plans. `alone`: services that run only on this host, so that callers have no alternative.
+
+    `without_spare`: services whose spare instance does not start, each with a warning that says why.
+    """
 
     managers: Managers
     haproxy: Haproxy
@@ -83,6 +86,7 @@ class Roller:
     clock: Clock = field(default_factory=Clock)
     health: Callable[[int, str, str], str] = health_problem
     alone: frozenset[str] = frozenset()
+    without_spare: dict[str, str] = field(default_factory=dict)
 
     # -- what disturbs no request ------------------------------------------------------------------
 
@@ -106,10 +110,10 @@ class Roller:
             for number in plan.start:
                 # All were started together, so the others have had their time.
                 seconds = self.times.stable + AFTER_FAILURE_SECONDS if errors else self.times.start
-                problem = self._wait_healthy(manager, plan.service, number, plan.service.revision, seconds)
+                problem = self.wait_healthy(manager, plan.service, number, plan.service.revision, seconds)
                 if problem:
                     what, outcome = "does not start", "It was not changed."
-                    report = self._report(manager, plan.service, number, what, problem, outcome)
+                    report = self.report(manager, plan.service, number, what, problem, outcome)
                     errors.append(RollError(report, plan.service.name))
                     break
         if errors:
@@ -147,7 +151,8 @@ class Roller:
         finally:
             # The health checks of HAProxy exclude stopped instances from now on.
             for number in numbers:
-                self._put_back(service, number, healthy=False)
+                if number != SPARE:
+                    self.put_back(service, number, healthy=False)
             if whole:
                 self.haproxy.undrain(service.name)
 
@@ -167,9 +172,9 @@ class Roller:
         """Wait until these instances are healthy, and let requests come here again. Raises `RollError`."""
         for service, number in running:
             manager = self.managers.having(service.name, number, service.manager)
-            problem = self._wait_healthy(manager, service, number, None)
+            problem = self.wait_healthy(manager, service, number, None)
             if problem:
-                raise RollError(self._report(manager, service, number, "is not healthy", problem, ""))
+                raise RollError(self.report(manager, service, number, "is not healthy", problem, ""))
         for name in self.haproxy.drained_services():
             self.haproxy.undrain(name)
         self.clock.sleep(self.times.back)
@@ -184,14 +189,14 @@ class Roller:
         manager = self.managers.named(service.manager)
         manager.start([(service.name, number, service.revision) for number in numbers])
         for number in numbers:
-            problem = self._wait_healthy(manager, service, number, None)
+            problem = self.wait_healthy(manager, service, number, None)
             if problem:
                 log = manager.log(service.name, number)
                 # Those after it would come up no better.
                 manager.drop(service.name, [other for other in numbers if other >= number])
                 what, outcome = "does not start", "It is stopped again."
-                raise RollError(self._report(manager, service, number, what, problem, outcome, log))
-            self._put_back(service, number, healthy=True)
+                raise RollError(self.report(manager, service, number, what, problem, outcome, log))
+            self.put_back(service, number, healthy=True)
 
     def shrink(self, service: Expected, number: int) -> None:
         """Drain and stop one instance, and disable it in the load balancer."""
@@ -214,10 +219,10 @@ class Roller:
         manager = self.managers.having(service.name, number, service.manager)
         manager.renew(service.name, number)
         self.clock.sleep(POLL_SECONDS)
-        problem = self._wait_healthy(manager, service, number, None)
+        problem = self.wait_healthy(manager, service, number, None)
         if problem:
             what = "is not well after its reload"
-            raise RollError(self._report(manager, service, number, what, problem, ""))
+            raise RollError(self.report(manager, service, number, what, problem, ""))
 
     def _stop_all(self, service: Expected, numbers: Sequence[int]) -> None:
         having = {number: self.managers.having(service.name, number, service.manager) for number in numbers}
@@ -297,13 +302,13 @@ class Roller:
                 self._move(before, manager, (name, number, service.revision))
             else:
                 before.restart(name, number)
-        problem = self._wait_healthy(manager, service, number, service.revision if move else None)
+        problem = self.wait_healthy(manager, service, number, service.revision if move else None)
         if not problem:
             return
         log = manager.log(name, number)
         outcome = self._go_back(service, number, manager, before, origin)
         what = f"does not start with revision {service.revision}" if move else "does not start"
-        report = self._report(manager, service, number, what, problem, outcome, log)
+        report = self.report(manager, service, number, what, problem, outcome, log)
         raise RollError(report, name) if move else RollError(report)
 
     def _move(self, before: Manager, after: Manager, target: Target, origin: str | None = None) -> None:
@@ -320,24 +325,21 @@ class Roller:
         if origin is None:
             return "It was not changed."
         self._move(manager, before, (service.name, number, service.revision), origin)
-        problem = self._wait_healthy(before, service, number, None)
+        problem = self.wait_healthy(before, service, number, None)
         if problem:
             return f"With its previous revision it does not start either: {problem}."
-        self._put_back(service, number, healthy=True)
+        self.put_back(service, number, healthy=True)
         return "It runs its previous revision again."
 
     def _come_back(self, service: Expected, number: int, whole: bool, healthy: bool) -> None:
-        self._put_back(service, number, healthy)
+        self.put_back(service, number, healthy)
         if whole:
             self.haproxy.undrain(service.name)
             if healthy:
                 self.clock.sleep(self.times.back)
 
-    def put_back(self, service: Expected, number: int) -> None:
-        """Enable an instance that an interrupted run has drained."""
-        self._put_back(service, number, healthy=False)
-
-    def _put_back(self, service: Expected, number: int, healthy: bool) -> None:
+    def put_back(self, service: Expected, number: int, healthy: bool = False) -> None:
+        """Enable an instance in the load balancer; if it is known to be healthy, wait until it gets requests."""
         if number not in self.haproxy.servers(service.name):
             return
         # Otherwise HAProxy waits for its own health checks.
@@ -355,7 +357,7 @@ class Roller:
 
     # -- waiting and telling -----------------------------------------------------------------------
 
-    def _wait_healthy(
+    def wait_healthy(
         self,
         manager: Manager,
         service: Expected,
@@ -390,7 +392,7 @@ class Roller:
             return self.health(*address)
         return "" if age >= self.times.stable else f"it lives for only {age:.1f} s"
 
-    def _report(
+    def report(
         self,
         manager: Manager,
         service: Expected,
@@ -400,6 +402,7 @@ class Roller:
         outcome: str,
         log: str = "",
     ) -> str:
+        """Return the message about an instance that is not healthy, with the end of its log."""
         log = log or manager.log(service.name, number)
         return (
             f"{service.name}@{number} on {platform.node()} {what}: {problem}.\n{outcome} Nothing else was "

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from . import host, timers
-from .instances import Instance
+from .instances import SPARE, Instance
 from .managers import Managers
 
 RELEASE = re.compile(r"/releases/([0-9a-f]+)/")
@@ -82,6 +82,8 @@ def release_of(service: str, revision: str) -> str:
 def _note(instance: Instance, manifest: dict[str, Any]) -> str:
     # One host runs it, and the others wait: that is no fault.
     notes = [instance.told] if manifest.get("one_host") and instance.running and instance.told else []
+    if instance.number == SPARE:
+        return "spare, during a restart"
     if instance.number > int(manifest["instances"]):
         notes.append("surplus")
     if instance.running and instance.revision != manifest["revision"]:
@@ -104,10 +106,11 @@ def _memory(instance: Instance) -> str:
 
 
 def _memory_text(pid: int, memory: int | None) -> str:
-    return f"{memory // 2**20} MiB" if memory is not None else f"~{_resident(pid) // 2**20} MiB"
+    return f"{memory // 2**20} MiB" if memory is not None else f"~{resident(pid) // 2**20} MiB"
 
 
-def _resident(pid: int) -> int:
+def resident(pid: int) -> int:
+    """Return the resident memory of a process and its children, in bytes."""
     total = 0
     for process in [pid, *_children(pid)]:
         try:

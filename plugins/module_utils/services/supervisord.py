@@ -81,7 +81,9 @@ class Supervisord:
     def instance(self, service: str, number: int) -> Instance:
         """Return one instance as it is now."""
         found = self.instances([service], {service: number})[service]
-        return next(item for item in found if item.number == number)
+        return next(
+            (item for item in found if item.number == number), Instance(service, number, manager=self.name)
+        )
 
     def _of(self, service: str, units: dict[str, _Unit], count: int) -> list[Instance]:
         found = {n: Instance(service, n, manager=self.name) for n in range(1, count + 1)}

@@ -13,8 +13,8 @@ from dataclasses import replace
 from threading import Event
 from typing import Any
 
-from . import host, timers
-from .instances import Instance
+from . import host, spare, timers
+from .instances import SPARE, Instance
 from .managers import Found
 from .plan import Expected, Plan, at_once, plan, restarts
 from .roll import Roller, RollError
@@ -68,6 +68,8 @@ def present(roller: Roller, services: Sequence[Expected], predict: bool, hold: b
         for item in todo:
             for number in item.put_back:
                 roller.put_back(item.service, number)
+            if item.spare:
+                spare.remove(roller, item.service)
         for name in drained:
             roller.haproxy.undrain(name)
         timers.apply([item for item in scheduled if item.lines], systemd)
@@ -143,7 +145,7 @@ def _restart(roller: Roller, todo: Sequence[Plan]) -> None:
             if failed.is_set():
                 return
             try:
-                roller.restart(item.service, number)
+                spare.restart(roller, item.service, number)
             except BaseException:
                 failed.set()
                 raise
@@ -208,10 +210,10 @@ def restarted(roller: Roller, services: Sequence[Expected], predict: bool) -> Re
         roller.managers.systemd.call("restart", "--", *timed)
     for service, instances in _of(roller, services):
         for item in instances:
-            if item.running:
+            if item.running and item.number != SPARE:
                 actions.append(f"restart {service.name}@{item.number}")
                 if not predict:
-                    roller.restart(service, item.number, move=False)
+                    spare.restart(roller, service, item.number, move=False)
     return {"changed": bool(actions), "actions": actions, "restarts": []}
 
 

@@ -205,6 +205,7 @@ def _balancer(host: Host, model: Model) -> dict[str, Any]:
                 "port": catalog.services[name].port,
                 "instances": catalog.services[name].instances,
                 "always": catalog.services[name].always,
+                "spare_port": model.spare_ports.get(name),
                 "threads": catalog.services[name].threads,
                 "concurrency": _concurrency(catalog.services[name]),
                 "idle_timeout_s": _idle_timeout(catalog.services[name]),

@@ -63,6 +63,7 @@ def _view(name: str, host: Host, local: list[str], model: Model) -> dict[str, An
         "bind": LOOPBACK,
         "port": service.port,
         "instances": service.instances,
+        "spare_port": model.spare_ports.get(name),
         "autoscale": autoscale_view(service.autoscale, service.command),
         "wsgi": service.wsgi,
         "command": service.command,

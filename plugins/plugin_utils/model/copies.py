@@ -30,7 +30,7 @@ KEPT = frozenset(
         *("build", "limits", "logging", "node", "package", "python", "same_user", "static_files", "uploads"),
         *("allow_from", "files", "working_dir"),
         *("manager", "packages", "requests", "restart", "routes", "run_on", "static", "strip_prefix"),
-        *("threads", "valkey", "writable", "wsgi"),
+        *("threads", "update_order", "valkey", "writable", "wsgi"),
     }
 )
 CHANGED = frozenset(

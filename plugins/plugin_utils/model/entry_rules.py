@@ -19,7 +19,7 @@ from .site_rules import check_site
 # Keys that need a port.
 OF_SERVING = (
     *("cache", "canary", "health", "hostnames", "ingress", "redirect_from"),
-    *("requests", "routes", "static_files", "strip_prefix", "uploads", "wsgi"),
+    *("requests", "routes", "static_files", "strip_prefix", "update_order", "uploads", "wsgi"),
 )
 OF_RELEASES = ("build", "files", "node", "package", "python")
 VALKEYS_OWN_USER = "default"

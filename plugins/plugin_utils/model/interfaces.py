@@ -18,7 +18,16 @@ OWN_KEYS = frozenset(
 )
 # Keys that services of earlier releases did not have: without a value they change nothing.
 LATER_KEYS = frozenset(
-    {"allow_from", "connects", "isolated", "networks", "renamed_from", "static_files", "uploads"}
+    {
+        "allow_from",
+        "connects",
+        "isolated",
+        "networks",
+        "renamed_from",
+        "static_files",
+        "update_order",
+        "uploads",
+    }
 )
 
 

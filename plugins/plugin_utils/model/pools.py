@@ -14,6 +14,7 @@ from .inventory import Inventory
 from .leases import platform_leases
 from .service import Service
 from .settings import MOST_CONNECTIONS, Platform
+from .spares import has_spare
 
 SUPERUSER = 3  # superuser_reserved_connections, Postgres' own default
 MIGRATIONS = 2  # per service with a database: its migration run and its init command
@@ -38,9 +39,14 @@ def exporter_connections(inventory: Inventory) -> int:
 
 
 def connection_limit(service: str, catalog: Catalog, inventory: Inventory) -> int:
-    """Return a database's connection limit: the pools of the service and its parts, migrations and exporters."""
+    """Return a database's connection limit: the pools of the service and its parts, migrations and exporters.
+
+    The pools of spare instances count only here: they exist for seconds, for one service at a time.
+    """
     pools = [
-        runtime_connections(process, len(inventory.in_group(process.hosts)))
+        instance_connections(process)
+        * (process.instances + has_spare(process))
+        * len(inventory.in_group(process.hosts))
         for process in catalog.processes(service).values()
     ]
     return sum(pools) + MIGRATIONS + exporter_connections(inventory)

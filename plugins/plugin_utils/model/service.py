@@ -274,6 +274,15 @@ class Service(Strict):
         Logging, Field(default_factory=Logging, description="How much of its log a host keeps.")
     ]
     instances: Annotated[int, Field(ge=1, le=MOST_INSTANCES, description="On each host, up to 64.")] = 1
+    update_order: Annotated[
+        Literal["start-first", "stop-first"] | None,
+        Field(
+            description="For a service with a port and one instance. `start-first`: a "
+            "[spare instance](services.md#one-instance) serves while it restarts. `stop-first`: "
+            "never two processes on a host, for SQLite or little memory.",
+            json_schema_extra={"x-default": "`start-first`; with a writable volume `stop-first`"},
+        ),
+    ] = None
     autoscale: Annotated[
         Autoscale | None,
         Field(

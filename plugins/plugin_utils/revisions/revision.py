@@ -411,8 +411,10 @@ def expected(inputs: Inputs, revision: str) -> dict[str, Any]:
 def entries(inputs: Inputs, rendered: Rendered, revision: str, after_units: str) -> dict[str, list[Any]]:
     """Return the service's directories and files for `tandem.platform.files`."""
     base, own = inputs.folder, f"{inputs.folder}/revisions/{revision}"
+    # With the spare instance, whose number is 0.
+    numbers = range(0 if inputs.view.get("spare_port") else 1, inputs.view["instances"] + 1)
     unit = rendered.unit.replace(REVISION_MARK, revision).replace(AFTER_MARK, after_units)
-    unit = unit.replace(LIMITS_MARK, supervised.limits(inputs.view["limits"], inputs.view["instances"]))
+    unit = unit.replace(LIMITS_MARK, supervised.limits(inputs.view["limits"], len(numbers)))
     manifest = json.dumps(expected(inputs, revision), indent=1, sort_keys=True) + "\n"
     files: list[dict[str, Any]] = [
         {"path": f"{own}/unit", "content": unit},
@@ -434,7 +436,7 @@ def entries(inputs: Inputs, rendered: Rendered, revision: str, after_units: str)
     if rendered.supervised is not None:
         files += [
             {"path": f"{own}/{name}", "content": text.replace(REVISION_MARK, revision)}
-            for name, text in rendered.supervised.files(inputs.view["instances"], NUMBER_MARK).items()
+            for name, text in rendered.supervised.files(numbers, NUMBER_MARK).items()
         ]
     if rendered.timer is not None:
         plan = json.dumps(inputs.timer_plan(), indent=1, sort_keys=True) + "\n"

@@ -29,11 +29,10 @@ class Rendered:
         """Return all texts by name."""
         return asdict(self)
 
-    def files(self, instances: int, number_mark: str) -> dict[str, str]:
+    def files(self, numbers: range, number_mark: str) -> dict[str, str]:
         """Return the texts of the files in the revision's folder; one program per instance."""
         programs = {
-            f"program-{number}.conf": self.program.replace(number_mark, str(number))
-            for number in range(1, instances + 1)
+            f"program-{number}.conf": self.program.replace(number_mark, str(number)) for number in numbers
         }
         return {"supervisord.conf": self.config, "start": self.start, **programs}
 

@@ -123,7 +123,10 @@ def _by_user(host: Host, targets: dict[str, Target], model: Model) -> dict[str, 
     for name in local_services(host, model.catalog, model.inventory):
         service = model.catalog.services[name]
         allowed = {
-            unix_user(name, service): [*_own(name, service), *_allowed(name, service, targets, model, host)]
+            unix_user(name, service): [
+                *_own(name, service, model),
+                *_allowed(name, service, targets, model, host),
+            ]
         }
         if service.build and service.build.network:
             declared = [_declared(text) for text in service.connects if text != INTERNET]
@@ -161,9 +164,11 @@ def _range(ports: range) -> str:
     return str(ports[0]) if len(ports) == 1 else f"{ports[0]}-{ports[-1]}"
 
 
-def _own(name: str, service: Service) -> Iterator[Target]:
+def _own(name: str, service: Service, model: Model) -> Iterator[Target]:
     if service.port is not None:
         yield Target(name, "", (Rule(ports=_range(service.ports), local=True),))
+    if name in model.spare_ports:
+        yield Target(name, "", (Rule(ports=str(model.spare_ports[name]), local=True),))
 
 
 def _targets(model: Model) -> dict[str, Target]:
@@ -265,6 +270,7 @@ def _taken(model: Model) -> list[str]:
     used = [
         *(service.ports for service in model.catalog.services.values() if service.port is not None),
         *(listener.ports for component in model.components for listener in component.listeners),
+        model.spare_ports.values(),
     ]
     numbers = sorted({port for ports in used for port in ports if FIRST_FREE_PORT <= port <= LAST_FREE_PORT})
     return [str(port) for port in numbers]

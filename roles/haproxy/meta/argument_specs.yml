@@ -239,6 +239,9 @@ argument_specs:
                   How many of them always run; default is all of them. The others start in maintenance; the autoscaling controller
                   enables them when it starts them.
                 type: int
+              spare_port:
+                description: Port of the spare instance, which a deployment enables while the only other one restarts.
+                type: int
               threads:
                 description: >-
                   Concurrent requests of an instance. Further requests wait in HAProxy, so that they can still go to

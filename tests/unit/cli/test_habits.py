@@ -97,6 +97,11 @@ def test_uploads_and_data_get_volumes(django):
     found = django("MEDIA_ROOT = BASE_DIR / 'm'\nMEDIA_URL = '/m/'\nQUEUE = BASE_DIR / 'data' / 'q'").keys
     assert found["volumes"] == [f"/srv/@SERVICE@/{name}:{name}:rw,backup" for name in ("data", "media")]
     assert found["uploads"] == {"/m/": "media"}
+    assert "update_order" not in found
+
+
+def test_two_processes_may_share_uploads(django):
+    assert django("MEDIA_ROOT = BASE_DIR / 'm'").keys["update_order"] == "start-first"
 
 
 def test_folders_in_a_volume_that_the_settings_name_are_created(django):

@@ -76,7 +76,9 @@ class Host(Systemd):
     def instance(self, service, number):
         if number not in self.units:
             return Instance(service, number, active="failed", sub="failed", result="exit-code", restarts=2)
-        return Instance(service, number, "active", "running", pid=number, revision=self.units[number])
+        return Instance(
+            service, number, "active", "running", pid=4_200_000 + number, revision=self.units[number]
+        )
 
     def template(self, service):
         return self.template_text
