@@ -28,6 +28,9 @@
 - name: Read the state of the hosts
   import_playbook: plays/state.yml
 
+- name: Build the releases
+  import_playbook: plays/build.yml
+
 - name: Deploy the services
   import_playbook: plays/services.yml
 

@@ -62,6 +62,9 @@
   vars:
     secrets_compared: true
 
+- name: Build the releases
+  import_playbook: plays/build.yml
+
 - name: Deploy the next key to the edges
   import_playbook: plays/haproxy.yml
 

@@ -1,6 +1,7 @@
 ---
 # Deploys the whole platform, in the order of the dependencies. Playbooks choose the hosts, roles configure
 # them. Update one component of a deployed platform with its tag: --tags prometheus
+# Sections that would change nothing are skipped (plays/sections.yml).
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
   tags: [always]
@@ -37,60 +38,33 @@
   import_playbook: plays/state.yml
   tags: [always]
 
+- name: Build the releases
+  import_playbook: plays/build.yml
+  tags: [services]
+
+- name: Begin the section hosts
+  import_playbook: plays/sections.yml
+  vars: {section: hosts}
+
 - name: Prepare every host
-  hosts: platform:!unreachable
+  import_playbook: plays/base.yml
   tags: [base, certificates]
-  gather_facts: true
-  gather_subset: ["!all", virtual]
-  become: true
-  tasks:
-    - name: Configure the system
-      ansible.builtin.import_role:
-        name: tandem.platform.base
-        rolespec_validate: false
-      vars:
-        base_etc_hosts: "{{ platform.views[inventory_hostname].etc_hosts }}"
-        base_domain: "{{ platform_domain }}"
-        base_apt_repositories: "{{ platform.apt_repositories }}"
-
-    # In one transaction, which takes much less time than one for each role. None of their services starts.
-    - name: Install the packages of the components
-      tandem.platform.packages:
-        names: "{{ platform.views[inventory_hostname].packages }}"
-        policy_rc_d: 101
-      register: installed_packages
-
-    - name: Read the state again after the installation
-      tandem.platform.host_state:
-      when: installed_packages is changed and not ansible_check_mode
-
-    - name: Deploy the certificates
-      ansible.builtin.import_role:
-        name: tandem.platform.certificates
-        rolespec_validate: false
-      vars:
-        certificates_items: "{{ platform.views[inventory_hostname].certificates }}"
-        certificates_reload_units: "{{ platform.certificate_units }}"
 
 - name: Deploy the firewall
-  hosts: platform:!unreachable
+  import_playbook: plays/firewall.yml
   tags: [firewall]
-  gather_facts: false
-  become: true
-  tasks:
-    - name: Deploy the firewall
-      ansible.builtin.import_role:
-        name: tandem.platform.firewall
-        rolespec_validate: false
-      vars:
-        firewall_enabled: "{{ platform.firewall }}"
-        firewall_rules: "{{ platform.views[inventory_hostname].firewall }}"
-        firewall_isolation: "{{ platform.views[inventory_hostname].isolation }}"
-        firewall_former: true
+
+- name: Begin the section postgres
+  import_playbook: plays/sections.yml
+  vars: {section: postgres}
 
 - name: Deploy Postgres
   import_playbook: plays/postgres.yml
   tags: [postgres]
+
+- name: Begin the section brokers
+  import_playbook: plays/sections.yml
+  vars: {section: brokers}
 
 - name: Deploy RabbitMQ
   import_playbook: plays/rabbitmq.yml
@@ -100,6 +74,10 @@
   import_playbook: plays/valkey.yml
   tags: [valkey]
 
+- name: Begin the section haproxy
+  import_playbook: plays/sections.yml
+  vars: {section: haproxy}
+
 - name: Deploy HAProxy
   import_playbook: plays/haproxy.yml
   tags: [haproxy]
@@ -108,25 +86,25 @@
   import_playbook: plays/buckets.yml
   tags: [buckets]
 
+- name: Begin the section services
+  import_playbook: plays/sections.yml
+  vars: {section: services}
+
 - name: Deploy the services
   import_playbook: plays/services.yml
   tags: [services]
 
+- name: Remove unused RabbitMQ objects
+  import_playbook: plays/rabbitmq_cleanup.yml
+  tags: [rabbitmq, services]
+
 - name: Refuse connections that no service needs any more
-  hosts: platform:!unreachable
+  import_playbook: plays/firewall_cleanup.yml
   tags: [firewall]
-  gather_facts: false
-  become: true
-  tasks:
-    - name: Load the rules
-      ansible.builtin.include_role:
-        name: tandem.platform.firewall
-        tasks_from: load
-      vars:
-        firewall_enabled: "{{ platform.firewall }}"
-        firewall_rules: "{{ platform.views[inventory_hostname].firewall }}"
-        firewall_isolation: "{{ platform.views[inventory_hostname].isolation }}"
-      when: (firewall_load | default({})).former | default(false)
+
+- name: Begin the section backups
+  import_playbook: plays/sections.yml
+  vars: {section: backups}
 
 - name: Deploy the backups of volumes
   import_playbook: plays/restic.yml
@@ -136,53 +114,25 @@
   import_playbook: plays/backup_copy.yml
   tags: [backup_copy]
 
-- name: Remove unused RabbitMQ objects
-  import_playbook: plays/rabbitmq_cleanup.yml
-  tags: [rabbitmq, services]
+- name: Begin the section edge
+  import_playbook: plays/sections.yml
+  vars: {section: edge}
 
-# Before NGINX, which listens on them.
 - name: Deploy the virtual IPs
-  hosts: edge:!unreachable
+  import_playbook: plays/vip.yml
   tags: [vip]
-  gather_facts: false
-  become: true
-  tasks:
-    - name: Deploy the virtual IPs
-      ansible.builtin.import_role:
-        name: tandem.platform.vip
-        rolespec_validate: false
-      vars:
-        vip_site: "{{ platform.views[inventory_hostname].vip }}"
 
 - name: Deploy NGINX
-  hosts: edge:!unreachable
+  import_playbook: plays/nginx.yml
   tags: [nginx]
-  gather_facts: false
-  become: true
-  tasks:
-    - name: Deploy NGINX
-      ansible.builtin.import_role:
-        name: tandem.platform.nginx
-        rolespec_validate: false
-      vars:
-        nginx_site: "{{ platform.views[inventory_hostname].nginx }}"
-        nginx_status_group: "{{ 'prometheus' if platform.metrics.scrapers else '' }}"
-        nginx_journal: "{{ platform.logs.victorialogs | length > 0 }}"
-        nginx_acme: "{{ platform.acme }}"
-        nginx_acme_reload: "{{ platform.certificate_units.edge }}"
 
 - name: Deploy the name servers
-  hosts: edge:!unreachable
+  import_playbook: plays/dns.yml
   tags: [dns]
-  gather_facts: false
-  become: true
-  tasks:
-    - name: Deploy the name servers
-      ansible.builtin.import_role:
-        name: tandem.platform.dns
-        rolespec_validate: false
-      vars:
-        dns_site: "{{ platform.views[inventory_hostname].dns }}"
+
+- name: Begin the section metrics
+  import_playbook: plays/sections.yml
+  vars: {section: metrics}
 
 - name: Deploy the metrics exporters
   import_playbook: plays/exporters.yml
@@ -199,6 +149,10 @@
 - name: Deploy Alertmanager
   import_playbook: plays/alertmanager.yml
   tags: [alertmanager]
+
+- name: Begin the section logs
+  import_playbook: plays/sections.yml
+  vars: {section: logs}
 
 - name: Deploy VictoriaLogs and the journal uploaders
   import_playbook: plays/victorialogs.yml

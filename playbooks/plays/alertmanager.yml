@@ -1,7 +1,7 @@
 ---
 # One host at a time: while one Alertmanager restarts, the other sends the notifications.
 - name: Deploy Alertmanager, one host at a time
-  hosts: obs:!unreachable
+  hosts: obs:!unreachable:!settled_metrics
   gather_facts: false
   become: true
   serial: 1

@@ -1,7 +1,7 @@
 ---
 # The copy of all backups in an S3 store, if the inventory has one.
 - name: Deploy the copy of the backups
-  hosts: data:witness:!unreachable
+  hosts: data:witness:!unreachable:!settled_backups
   gather_facts: false
   become: true
   tasks:

@@ -1,7 +1,7 @@
 ---
 # Tests the S3 buckets of the services from their hosts, before the services change.
 - name: Test the buckets
-  hosts: app:!unreachable
+  hosts: app:!unreachable:!settled_haproxy
   gather_facts: false
   become: true
   any_errors_fatal: true

@@ -21,7 +21,10 @@
       run_once: true
       register: secret_store
 
+    - name: End if no secret was fetched
+      ansible.builtin.meta: end_play
+      when: not secret_store.fetched
+
     # They tell which components were deployed before.
     - name: Derive again with the fetched secrets
       ansible.builtin.include_tasks: ../tasks/derive.yml
-      when: secret_store.fetched

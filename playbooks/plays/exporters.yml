@@ -1,7 +1,7 @@
 ---
 # On every host, if there is a Prometheus that scrapes them.
 - name: Deploy the metrics exporters
-  hosts: platform:!unreachable
+  hosts: platform:!unreachable:!settled_metrics
   gather_facts: false
   become: true
   vars:

@@ -1,7 +1,7 @@
 ---
 # One independent Grafana in each datacenter. If no package is available, the role prints a message and the run continues.
 - name: Deploy Grafana
-  hosts: obs:!unreachable
+  hosts: obs:!unreachable:!settled_logs
   gather_facts: false
   become: true
   tasks:

@@ -1,7 +1,7 @@
 ---
 # Deploys the load balancers of the app hosts and the routers of the edges.
 - name: Deploy HAProxy
-  hosts: edge:app:!unreachable
+  hosts: edge:app:!unreachable:!settled_haproxy
   gather_facts: false
   become: true
   tasks:

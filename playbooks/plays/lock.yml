@@ -14,6 +14,10 @@
         what: "{{ lock_what | default('deploying ' ~ (service | default('the platform', true))) }}"
       run_once: true
 
+    - name: End if this is the host that all runs lock
+      ansible.builtin.meta: end_play
+      when: reach.first in ansible_play_hosts
+
     # A host that the limit leaves out may be one to which nobody can log in.
     - name: Lock the host that runs without a limit lock
       tandem.platform.deploy_lock:
@@ -22,4 +26,3 @@
       delegate_to: "{{ reach.first }}"
       ignore_unreachable: true
       run_once: true
-      when: reach.first not in ansible_play_hosts

@@ -1,7 +1,7 @@
 ---
 # One host at a time: while one Loki restarts, the other accepts logs and queries.
 - name: Deploy Loki, one datacenter at a time
-  hosts: obs:!unreachable
+  hosts: obs:!unreachable:!settled_logs
   gather_facts: false
   become: true
   serial: 1

@@ -1,7 +1,7 @@
 ---
 # Backups of the database. The first ones are taken in the background as soon as the database runs.
 - name: Deploy pgBackRest
-  hosts: data:witness:!unreachable
+  hosts: data:witness:!unreachable:!settled_postgres
   gather_facts: false
   become: true
   any_errors_fatal: true

@@ -1,7 +1,7 @@
 ---
 # Metrics of the platform that no other exporter has, on every host. It needs the certificates, the databases and HAProxy.
 - name: Deploy the platform exporter
-  hosts: platform:!unreachable
+  hosts: platform:!unreachable:!settled_metrics
   gather_facts: false
   become: true
   vars:

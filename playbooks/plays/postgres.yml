@@ -2,7 +2,7 @@
 # Installs Postgres and pgBackRest on all hosts in parallel. Then deploys the monitor and, one at a time, the nodes: the first one
 # creates the database, the second one copies it. The last plays need the complete cluster.
 - name: Install Postgres
-  hosts: data:witness:!unreachable
+  hosts: data:witness:!unreachable:!settled_postgres
   gather_facts: false
   become: true
   vars: &inputs
@@ -39,7 +39,7 @@
   tags: [pgbackrest]
 
 - name: Deploy the failover monitor
-  hosts: witness:!unreachable
+  hosts: witness:!unreachable:!settled_postgres
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -61,7 +61,7 @@
       when: postgres_replace_monitor | default(false) and inventory_hostname == platform.postgres.monitor.host
 
 - name: Deploy the Postgres nodes, one at a time
-  hosts: data:!unreachable
+  hosts: data:!unreachable:!settled_postgres
   gather_facts: false
   become: true
   serial: 1
@@ -84,7 +84,7 @@
         rolespec_validate: false
 
 - name: Configure replication and create the databases
-  hosts: data:!unreachable
+  hosts: data:!unreachable:!settled_postgres
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -120,7 +120,7 @@
         rolespec_validate: false
 
 - name: Deploy the stall guard
-  hosts: witness:!unreachable
+  hosts: witness:!unreachable:!settled_postgres
   gather_facts: false
   become: true
   vars: *inputs

@@ -9,6 +9,11 @@
   vars:
     previews_records: "{{ ansible_play_hosts | map('extract', hostvars, ['previews_seen', 'records']) | flatten(1) }}"
   tasks:
+    - name: End without previews
+      ansible.builtin.meta: end_play
+      when: >-
+        previews_later | default(false)
+        or ((platform | default({})).previews | default(none) is none and not preview_wanted | default(false))
+
     - name: Read the previews
       ansible.builtin.include_tasks: ../tasks/previews.yml
-      when: (platform | default({})).previews | default(none) is not none or preview_wanted | default(false)

@@ -8,6 +8,9 @@
   vars:
     previews_records: "{{ ansible_play_hosts | map('extract', hostvars, ['previews_seen', 'records']) | flatten(1) }}"
   tasks:
+    - name: End without previews
+      ansible.builtin.meta: end_play
+      when: platform.previews is none or not previews_changed.records | default(previews_records)
+
     - name: Remove ended previews
       ansible.builtin.include_tasks: ../tasks/previews_end.yml
-      when: platform.previews is not none and previews_changed.records | default(previews_records) | length > 0

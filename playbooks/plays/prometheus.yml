@@ -1,7 +1,7 @@
 ---
 # One site at a time: while one Prometheus restarts, the other continues.
 - name: Deploy Prometheus, one site at a time
-  hosts: obs:!unreachable
+  hosts: obs:!unreachable:!settled_metrics
   gather_facts: false
   become: true
   serial: 1

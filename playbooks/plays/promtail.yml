@@ -1,7 +1,7 @@
 ---
 # One agent per Loki on every host, in parallel, because no other component depends on them.
 - name: Deploy Promtail
-  hosts: platform:!unreachable
+  hosts: platform:!unreachable:!settled_logs
   gather_facts: false
   become: true
   vars:

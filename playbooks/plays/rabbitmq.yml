@@ -3,7 +3,7 @@
 # time. At the end, one host creates exchanges, queues and users. Objects that are no longer in the catalog are removed after the
 # services are deployed, by rabbitmq_cleanup.yml.
 - name: Install RabbitMQ
-  hosts: data:witness:!unreachable
+  hosts: data:witness:!unreachable:!settled_brokers
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -39,7 +39,7 @@
       changed_when: false
 
 - name: Join new nodes to the cluster, one at a time
-  hosts: rabbitmq_new
+  hosts: rabbitmq_new:!settled_brokers
   gather_facts: false
   become: true
   serial: 1
@@ -53,7 +53,7 @@
         rolespec_validate: false
 
 - name: Restart outdated nodes, one at a time
-  hosts: rabbitmq_outdated
+  hosts: rabbitmq_outdated:!settled_brokers
   gather_facts: false
   become: true
   serial: 1
@@ -77,7 +77,7 @@
       ansible.builtin.import_tasks: ../tasks/unsilence.yml
 
 - name: Create exchanges, queues and users
-  hosts: data:!unreachable
+  hosts: data:!unreachable:!settled_brokers
   gather_facts: false
   become: true
   any_errors_fatal: true

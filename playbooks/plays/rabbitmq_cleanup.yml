@@ -2,7 +2,7 @@
 # Removes objects that are no longer in the catalog. It runs last, because services with an older catalog still use them until
 # they are restarted.
 - name: Remove unused RabbitMQ objects
-  hosts: data:!unreachable
+  hosts: data:!unreachable:!settled_services
   gather_facts: false
   become: true
   vars:

@@ -11,6 +11,10 @@
       run_once: true
       register: reach
 
+    - name: End if all hosts answer
+      ansible.builtin.meta: end_play
+      when: not reach.excluded
+
     - name: Exclude hosts that do not answer
       ansible.builtin.add_host:
         name: "{{ item }}"
@@ -23,9 +27,7 @@
           Excluded from this run: {{ reach.reasons.items() | map('join', ' (') | join('), ') }}). Nothing was changed
           there; run this playbook again when they are back.
       run_once: true
-      when: reach.excluded | length > 0
 
-# site.yml reads them when no other deployment can change them.
+# With `previews_later`, site.yml reads them when no other deployment can change them.
 - name: Read the previews
   import_playbook: previews.yml
-  when: not previews_later | default(false)

@@ -6,7 +6,10 @@
   become: true
   any_errors_fatal: true
   tasks:
+    - name: End on hosts that have the record
+      ansible.builtin.meta: end_host
+      when: reviewed.record.number == 0 or reviewed.record == secret_copy.deployed
+
     - name: Record the deployment
       tandem.platform.deployment_record:
         record: "{{ reviewed.record }}"
-      when: reviewed.record.number > 0 and reviewed.record != secret_copy.deployed

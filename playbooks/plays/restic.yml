@@ -1,7 +1,7 @@
 ---
 # Backups of volumes that the catalog marks. After the services, which create the folders.
 - name: Deploy the backups of volumes
-  hosts: app:data:witness:!unreachable
+  hosts: app:data:witness:!unreachable:!settled_backups
   gather_facts: false
   become: true
   tasks:

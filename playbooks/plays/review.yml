@@ -7,6 +7,9 @@
   become: true
   any_errors_fatal: true
   tasks:
+    - name: End if it is reviewed elsewhere
+      ansible.builtin.meta: end_play
+      when: reviewed is defined or preview_wanted | default(false)
+
     - name: Review the deployment
-      ansible.builtin.include_tasks: ../tasks/review.yml
-      when: reviewed is not defined and not preview_wanted | default(false)
+      ansible.builtin.import_tasks: ../tasks/review.yml

@@ -42,11 +42,14 @@
         quiet: true
       when: views | length > 0
 
+    - name: End on hosts without these static sites
+      ansible.builtin.meta: end_host
+      when: not sites
+
     - name: Read which static sites the edge has
       ansible.builtin.slurp:
         path: /etc/nginx/nginx.conf
       register: deploy_nginx
-      when: sites | length > 0
 
     - name: Check that the edge has these static sites
       ansible.builtin.assert:
@@ -58,4 +61,3 @@
       vars:
         line: "{{ deploy_nginx.content | b64decode | regex_search('# sites: (.*)', '\\1') }}"
         missing: "{{ sites | difference((line or ['{}']) | first | from_json | dict2items) }}"
-      when: sites | length > 0

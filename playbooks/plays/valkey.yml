@@ -1,7 +1,7 @@
 ---
 # One site at a time: while the cache of a site restarts, its services read from the database. The run stops after an error.
 - name: Deploy Valkey, one site at a time
-  hosts: data:!unreachable
+  hosts: data:!unreachable:!settled_brokers
   gather_facts: false
   become: true
   serial: 1

@@ -1,7 +1,7 @@
 ---
 # One store after the other: the second one stays available while the first one restarts.
 - name: Deploy VictoriaLogs, one datacenter at a time
-  hosts: obs:!unreachable
+  hosts: obs:!unreachable:!settled_logs
   gather_facts: false
   become: true
   serial: 1
@@ -29,7 +29,7 @@
 
 # The first upload to a store that is installed later begins with the oldest entry of the journal.
 - name: Deploy the journal uploaders
-  hosts: platform:!unreachable
+  hosts: platform:!unreachable:!settled_logs
   gather_facts: false
   become: true
   vars:

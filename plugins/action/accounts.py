@@ -9,12 +9,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
+from ..plugin_utils.host_action import HostAction
 from ..plugin_utils.known_state import known_state
 
 
-class ActionModule(ActionBase):
+class ActionModule(HostAction):
     """The controller's half of `tandem.platform.accounts`."""
 
     TRANSFERS_FILES = False

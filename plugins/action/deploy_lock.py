@@ -17,10 +17,10 @@ from pathlib import Path
 from typing import Any
 
 from ansible import constants
-from ansible.plugins.action import ActionBase
 
 from ..module_utils.services.deploy_lock import command
 from ..plugin_utils import background
+from ..plugin_utils.host_action import HostAction
 from ..plugin_utils.releases.deployer import deployer
 from ..plugin_utils.version import collection_version
 
@@ -31,7 +31,7 @@ ATTEMPTS = 3
 RETRY_SECONDS = 5
 
 
-class ActionModule(ActionBase):
+class ActionModule(HostAction):
     """The controller's half of `tandem.platform.deploy_lock`."""
 
     TRANSFERS_FILES = False

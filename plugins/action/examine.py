@@ -11,14 +11,13 @@ import time
 from dataclasses import asdict
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ..module_utils.host.examination import silent
+from ..plugin_utils.host_action import HostAction
 from ..plugin_utils.review import connections, servers
 from ..plugin_utils.review.resolving import resolve
 
 
-class ActionModule(ActionBase):
+class ActionModule(HostAction):
     """The controller's half of `tandem.platform.examine`."""
 
     TRANSFERS_FILES = False

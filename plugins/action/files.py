@@ -13,7 +13,6 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleActionFail, AnsibleError, AnsibleUndefinedVariable
-from ansible.plugins.action import ActionBase
 
 from ..plugin_utils.ansible_internals import notify
 from ..plugin_utils.file_entries import (
@@ -22,6 +21,7 @@ from ..plugin_utils.file_entries import (
     notifications,
     parse,
 )
+from ..plugin_utils.host_action import HostAction
 from ..plugin_utils.known_state import known_state
 from ..plugin_utils.rendering import render
 from ..plugin_utils.secrets.identity import open_vault
@@ -30,7 +30,7 @@ from ..plugin_utils.secrets.identity import open_vault
 LARGEST_TASK_BYTES = 4 * 1024 * 1024
 
 
-class ActionModule(ActionBase):
+class ActionModule(HostAction):
     """The controller's half of `tandem.platform.files`."""
 
     TRANSFERS_FILES = False

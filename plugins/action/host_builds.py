@@ -13,10 +13,9 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ..module_utils.services import builds
 from ..plugin_utils.bundles import execute_with_bundle
+from ..plugin_utils.host_action import HostAction
 from ..plugin_utils.other_plugins import run_action
 from ..plugin_utils.releases import static_files
 from ..plugin_utils.releases.cache import Cache, bundle
@@ -37,7 +36,7 @@ def checked(answer: dict[str, Any]) -> dict[str, Any]:
     return answer
 
 
-class ActionModule(ActionBase):
+class ActionModule(HostAction):
     """The controller's half of `tandem.platform.host_builds`."""
 
     TRANSFERS_FILES = False

@@ -11,12 +11,11 @@ import json
 import secrets
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
+from ..plugin_utils.host_action import HostAction
 from ..plugin_utils.known_state import known_state
 
 
-class ActionModule(ActionBase):
+class ActionModule(HostAction):
     """The controller's half of `tandem.platform.host_state`."""
 
     TRANSFERS_FILES = False

@@ -13,14 +13,14 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
-from ansible.plugins.action import ActionBase
 from ansible_collections.tandem.platform.plugins.plugin_utils.bundles import execute_with_bundle
+from ansible_collections.tandem.platform.plugins.plugin_utils.host_action import HostAction
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache, bundle
 
 MODULE = "tandem.platform.install_releases"
 
 
-class ActionModule(ActionBase):
+class ActionModule(HostAction):
     """The controller's half of `tandem.platform.install_releases`."""
 
     TRANSFERS_FILES = True

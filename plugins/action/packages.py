@@ -11,8 +11,7 @@ import re
 from collections.abc import Callable
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
+from ..plugin_utils.host_action import HostAction
 from ..plugin_utils.known_state import known_state
 
 # After the first boot, unattended-upgrades has the lock for some minutes.
@@ -36,7 +35,7 @@ def is_locked(failure: dict[str, Any]) -> bool:
     return LOCKED.search(f"{failure.get('msg', '')} {failure.get('stderr', '')}") is not None
 
 
-class ActionModule(ActionBase):
+class ActionModule(HostAction):
     """The controller's half of `tandem.platform.packages`."""
 
     TRANSFERS_FILES = False

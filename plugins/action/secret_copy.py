@@ -9,13 +9,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
+from ..plugin_utils.host_action import HostAction
 from ..plugin_utils.other_plugins import secret_lookup
 from ..plugin_utils.secrets import published, shared
 
 
-class ActionModule(ActionBase):
+class ActionModule(HostAction):
     """The controller's half of `tandem.platform.secret_copy`."""
 
     TRANSFERS_FILES = False

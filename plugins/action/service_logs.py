@@ -10,14 +10,15 @@ from __future__ import annotations
 import time
 from typing import Any
 
-from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
+
+from ..plugin_utils.host_action import HostAction
 
 PAUSE_SECONDS = 1.0
 display = Display()
 
 
-class ActionModule(ActionBase):
+class ActionModule(HostAction):
     """The action plugin of `tandem.platform.service_logs`: requests new lines, and prints them at once."""
 
     TRANSFERS_FILES = False

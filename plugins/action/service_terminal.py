@@ -13,15 +13,15 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
-from ansible.plugins.action import ActionBase
 
 from ..plugin_utils.ansible_internals import ssh_words
+from ..plugin_utils.host_action import HostAction
 
 # The user of the connection can be root, on hosts without sudo.
 SUDO = '$([ "$(id -u)" = 0 ] || echo sudo)'
 
 
-class ActionModule(ActionBase):
+class ActionModule(HostAction):
     """The controller's half of `tandem.platform.service_terminal`."""
 
     TRANSFERS_FILES = False

@@ -13,14 +13,14 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
-from ansible.plugins.action import ActionBase
 from ansible_collections.tandem.platform.plugins.module_utils.edge.static_sets import FILES
 from ansible_collections.tandem.platform.plugins.plugin_utils.bundles import execute_with_bundle
+from ansible_collections.tandem.platform.plugins.plugin_utils.host_action import HostAction
 
 MODULE = "tandem.platform.static_files"
 
 
-class ActionModule(ActionBase):
+class ActionModule(HostAction):
     """The controller's half of `tandem.platform.static_files`."""
 
     TRANSFERS_FILES = True

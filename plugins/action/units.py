@@ -9,13 +9,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ..module_utils.host.systemd import Wanted
+from ..plugin_utils.host_action import HostAction
 from ..plugin_utils.known_state import known_state
 
 
-class ActionModule(ActionBase):
+class ActionModule(HostAction):
     """The controller's half of `tandem.platform.units`."""
 
     TRANSFERS_FILES = False

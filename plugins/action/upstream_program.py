@@ -14,8 +14,8 @@ from typing import Any
 
 from ansible import constants
 from ansible.errors import AnsibleActionFail
-from ansible.plugins.action import ActionBase
 
+from ..plugin_utils.host_action import HostAction
 from ..plugin_utils.known_state import known_state
 from ..plugin_utils.other_plugins import run_action
 from ..plugin_utils.upstream.archive import ChangedArchiveError, ProgramArchive
@@ -26,7 +26,7 @@ from ..plugin_utils.user_cache import user_cache
 STRINGS = ("package", "member", "path", "checksums")
 
 
-class ActionModule(ActionBase):
+class ActionModule(HostAction):
     """The controller's half of `tandem.platform.upstream_program`."""
 
     TRANSFERS_FILES = False

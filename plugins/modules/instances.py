@@ -41,7 +41,7 @@ options:
         installs units, starts
         missing instances, stops surplus ones, and returns the outdated ones.
       - C(current) restarts outdated instances, one release after another. The parts of a release restart at the same
-        time, the instances of each part one after another. Run it on one host at a time.
+        time, the instances of each part one after another. See O(step).
       - C(replaced) does what C(present) and C(current) do, but restarts all services at the same time. For a quick
         return to an earlier release.
       - C(canary) restarts only the first outdated instance of each service.
@@ -68,6 +68,14 @@ options:
     type: list
     elements: str
     default: []
+  step:
+    description:
+      - For C(current). With C(all), run it on one host at a time.
+      - C(together) may run on all hosts at once. It leaves out and returns the restarts during which other hosts would
+        have to take the requests. C(rest) then does these, on one host at a time.
+    type: str
+    choices: [all, together, rest]
+    default: all
   changed_logs:
     description: Services whose limits of logs have changed.
     type: list
@@ -144,6 +152,7 @@ ARGUMENTS: dict[str, Any] = {
     "services": {"type": "list", "elements": "dict", "default": []},
     "names": {"type": "list", "elements": "str", "default": []},
     "alone": {"type": "list", "elements": "str", "default": []},
+    "step": {"type": "str", "choices": ["all", "together", "rest"], "default": "all"},
     "changed_logs": {"type": "list", "elements": "str", "default": []},
     "deployment": {"type": "dict", "default": {}},
     "start_seconds": {"type": "float", "default": 120},
@@ -163,7 +172,9 @@ def roller(parameters: dict[str, Any]) -> Roller:
         back=parameters["back_seconds"],
     )
     haproxy = Haproxy(Path(parameters["haproxy_socket"]))
-    return Roller(Managers(Systemd()), haproxy, times, alone=frozenset(parameters["alone"]))
+    return Roller(
+        Managers(Systemd()), haproxy, times, alone=frozenset(parameters["alone"]), step=parameters["step"]
+    )
 
 
 def run(acting: Roller, parameters: dict[str, Any], check_mode: bool) -> dict[str, Any]:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.host.dpkg import missing
+from ..module_utils.host.dpkg import is_offered, missing
 
 DOCUMENTATION = r"""
 module: packages
@@ -32,6 +32,10 @@ options:
         retried once with updated lists.
     type: int
     default: 3600
+  look_up:
+    description: Return which of the missing packages, each C(name=version), are in apt's present lists.
+    type: bool
+    default: false
   policy_rc_d:
     description:
       - Passed to M(ansible.builtin.apt). With C(101), packages do not start their services when they are installed.
@@ -54,6 +58,11 @@ missing:
   type: list
   elements: str
   returned: always
+offered:
+  description: Those of them that apt has in its lists.
+  type: list
+  elements: str
+  returned: with O(look_up), if some are missing
 """
 
 
@@ -63,11 +72,14 @@ def main() -> None:
         argument_spec={
             "names": {"type": "list", "elements": "str", "required": True},
             "cache_valid_time": {"type": "int", "default": 3600},
+            "look_up": {"type": "bool", "default": False},
             "policy_rc_d": {"type": "int"},
         },
         supports_check_mode=True,
     )
-    module.exit_json(changed=False, missing=missing(module.params["names"]))
+    absent = missing(module.params["names"])
+    more = {"offered": list(filter(is_offered, absent))} if module.params["look_up"] else {}
+    module.exit_json(changed=False, missing=absent, **more)
 
 
 if __name__ == "__main__":

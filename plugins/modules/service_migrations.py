@@ -22,7 +22,7 @@ description:
   - Runs the unit C(<service>-migrate) of each service on this host, in parallel. The unit runs the release's
     migrations if the database has no record of them, and the init command if it has never run.
   - For one host of each service, before any instance of the release starts.
-  - Check mode uses no database. It assumes that a release is migrated if this host has migrated it.
+  - Check mode reads this record. If it can't, it assumes that a release is migrated if this host has migrated it.
 options:
   services:
     description: Services with keys C(name) and C(release), the release's id.
@@ -49,7 +49,7 @@ done:
 
 def predict(migrations: list[Migration]) -> dict[str, Any]:
     """Return the result of check mode."""
-    done = {item.service: ["migrated"] for item in migrations if not item.marked}
+    done = {item.service: ["migrated"] for item in migrations if not item.is_done}
     return {"changed": bool(done), "done": done}
 
 

@@ -5,8 +5,8 @@
 Any version can change these. So importing this module raises `AnsibleError` with a version that is not tested.
 What the base classes of plugins offer to their subclasses is not here, although its names start with an underscore.
 
-The command `tandem` loads this file by its path, so it imports nothing of the collection. Large parts of Ansible are
-imported by the functions that need them.
+The command `tandem` and the hosts load this file by its path, so it imports nothing of the collection. Large parts of
+Ansible are imported by the functions that need them.
 """
 
 # Ansible ships no type information.
@@ -15,18 +15,22 @@ imported by the functions that need them.
 from __future__ import annotations
 
 import copy
+import json
+import os
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
+from pathlib import Path
 from typing import Any
 
 from ansible import release
-from ansible.errors import AnsibleError
 
 # Of ansible-core; meta/runtime.yml has the same.
 OLDEST, NEWEST = (2, 19), (2, 22)
 VERSION = tuple(int(number) for number in release.__version__.split(".")[:2])
 
 if not OLDEST <= VERSION <= NEWEST:
+    from ansible.errors import AnsibleError
+
     raise AnsibleError(
         "This version of Tandem needs ansible-core {}.{} to {}.{}, not {}. ".format(
             *OLDEST, *NEWEST, release.__version__
@@ -108,6 +112,52 @@ def ssh_words(connection: Any, *arguments: str) -> list[str]:
     """Return the program `ssh` with the options of a connection, followed by `arguments`."""
     words = connection._build_command(connection.get_option("ssh_executable"), "ssh", *arguments)
     return [bytes(word).decode() for word in words]
+
+
+# -- modules ---------------------------------------------------------------------------------------
+
+
+def module_libraries() -> dict[str, str]:
+    """Return the paths of Ansible's files that modules can import, by their paths in a folder of Python."""
+    folder = Path(release.__file__).parent
+    files = [folder / "release.py", *(folder / "module_utils").rglob("*.py")]
+    return {"ansible/__init__.py": os.devnull} | {
+        f"ansible/{path.relative_to(folder)}": str(path)
+        for path in files
+        if "facts" not in path.parent.parts[-2:]
+    }
+
+
+def module_arguments(action: Any, name: str, given: Mapping[str, Any], variables: Mapping[str, Any]) -> Any:
+    """Return the arguments that an action would send to a module, with Ansible's own, as plain data."""
+    from ansible.module_utils.common.json import Direction, get_module_encoder
+
+    arguments = dict(given)
+    action._update_module_args(name, arguments, variables)
+    return json.loads(json.dumps(arguments, cls=get_module_encoder("legacy", Direction.CONTROLLER_TO_MODULE)))
+
+
+def module_runner(folder: str) -> Callable[[str, bytes], None]:
+    """On a host: return a function that runs a module of this folder, with arguments in JSON, until it exits."""
+    from ansible.module_utils._internal._ansiballz import _loader
+
+    more: dict[str, Any] = {"secrets": frozenset()} if VERSION >= (2, 22) else {}
+    return lambda name, arguments: _loader.run_module(
+        json_params=arguments, profile="legacy", module_fqn=name, modlib_path=folder, extensions={}, **more
+    )
+
+
+def module_result(action: Any, answer: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the result of a module as an action gets it, from its `rc`, `stdout` and `stderr`."""
+    result = action._parse_returned_data(answer, "legacy")
+    if VERSION >= (2, 21):
+        result.remove_internal_keys()
+        return dict(result.as_result_dict(for_round_trip=True))
+    from ansible.vars.clean import remove_internal_keys
+
+    remove_internal_keys(result)
+    streams = [name for name in ("stdout", "stderr") if name in result]
+    return {f"{name}_lines": (result[name] or "").splitlines() for name in streams} | dict(result)
 
 
 # -- tasks and playbooks ---------------------------------------------------------------------------

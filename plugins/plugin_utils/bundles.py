@@ -7,6 +7,8 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
+from .sections import notes
+
 
 def execute_with_bundle(
     action: Any,
@@ -19,8 +21,11 @@ def execute_with_bundle(
     """Copy `bundle` to the host, run `module` there with its path as the argument `bundle`, remove it again.
 
     With `fetched`, the module writes its answer into the same file, which is copied there if it succeeds.
-    `action` is the running `ActionBase`; what it offers for this is named with an underscore, and meant for its heirs.
+    `action` is the running `HostAction`; what it offers for this is named with an underscore, and meant for its heirs.
     """
+    if not fetched and (result := action.through_channel(module, arguments, variables, bundle)) is not None:
+        return dict(result)
+    notes.spoil()
     action._make_tmp_path()
     shell = action._connection._shell
     remote = action._transfer_file(str(bundle), shell.join_path(shell.tmpdir, bundle.name))

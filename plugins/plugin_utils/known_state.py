@@ -13,6 +13,7 @@ import os
 import tempfile
 from base64 import b64decode
 from collections.abc import Iterable, Mapping
+from dataclasses import asdict
 from pathlib import Path, PurePosixPath
 from typing import Any
 
@@ -21,6 +22,7 @@ from ansible import constants
 from ..module_utils.host import accounts, dpkg, systemd
 from ..module_utils.host.placing import unlisted
 from ..module_utils.host.state import digest
+from .sections import notes
 from .user_cache import user_cache
 
 # Releases have paths of their own, so the list grows. Beyond this it starts again, at the cost of one slower run.
@@ -34,6 +36,7 @@ class KnownState:
     """
 
     def __init__(self, host: str, run_folder: Path, cache: Path) -> None:
+        self._host = host
         self._state_file = run_folder / f"host-state-{host}.json"
         self._names_file = cache / f"{host}.json"
         self._state = _load(self._state_file)
@@ -100,18 +103,20 @@ class KnownState:
             for section, entries in payload.items()
             for entry in entries
         )
-        return in_place and not unlisted(payload, lambda directory: paths[directory]["names"])
+        in_place = in_place and not unlisted(payload, lambda directory: paths[directory]["names"])
+        return self._noted(in_place, files=payload)
 
     def has_accounts(self, users: list[str], groups: list[str]) -> bool:
         """Return whether all users and groups are known to exist."""
         state = self._state or {}
-        return not accounts.missing(users, state.get("users", [])) and not accounts.missing(
+        missing = accounts.missing(users, state.get("users", [])) + accounts.missing(
             groups, state.get("groups", [])
         )
+        return self._noted(not missing, users=users, groups=groups)
 
     def has_packages(self, names: list[str]) -> bool:
         """Return whether all packages ("name" or "name=version") are known to be installed."""
-        return not dpkg.absent(names, (self._state or {}).get("packages", {}))
+        return self._noted(not dpkg.absent(names, (self._state or {}).get("packages", {})), packages=names)
 
     def has_units(self, units: list[systemd.Wanted]) -> bool:
         """Return whether all units are known to be in their states, with their present unit files loaded."""
@@ -126,7 +131,13 @@ class KnownState:
         )
         stale = any(seen.stale for seen in found.values())
         wrong = systemd.missing(units, found) or systemd.other_status(units, found)
-        return not steps and not stale and not wrong
+        return self._noted(not (steps or stale or wrong), units=[asdict(unit) for unit in units])
+
+    def _noted(self, holds: bool, **fact: Any) -> bool:
+        """Add what a task relies on to the record of its section."""
+        if holds:
+            notes.add(host=self._host, **fact)
+        return holds
 
 
 def known_state(task: Any, variables: Mapping[str, Any]) -> KnownState:

@@ -53,13 +53,18 @@ main.add_command(secrets)
 @main.command()
 @click.argument("service", nargs=-1)
 @click.option("-t", "--tags", metavar="TAGS", help="Deploy only these components, such as prometheus.")
+@click.option(
+    "--full",
+    is_flag=True,
+    help="Run all tasks, also those that are known to change nothing.",
+)
 @yes_option
 @playbook_options
-def deploy(service: Sequence[str], **options: Any) -> None:
+def deploy(service: Sequence[str], full: bool, **options: Any) -> None:
     """Deploy the whole platform, or only new releases of each SERVICE."""
     if service:
         change("deploy", "deploy", options, service=",".join(service))
-    change("deploy", "site", options)
+    change("deploy", "site", options, full_run=full or None)
 
 
 @main.command()

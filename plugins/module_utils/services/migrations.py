@@ -2,25 +2,32 @@
 # SPDX-License-Identifier: Apache-2.0
 """Run the migration units of services and return their results. Knows nothing of Ansible.
 
-The record of the migrations is in each database. The marker on the host is only for check mode, and for runs
-while the database can't be reached and nothing is to be done.
+The record of the migrations is in each database. The marker on the host is only for runs while the database can't be
+asked.
 """
 
 from __future__ import annotations
 
 import json
 from collections.abc import Sequence
+from contextlib import closing
 from dataclasses import dataclass
 from pathlib import Path
 
 from ..host.systemd import run as systemctl
 from . import host
+from .environment_files import variable
 from .instances import Systemd, SystemdError
 
 RUNTIME = Path("/run")
 TEMPORARY_FAILURE = 75
 # The unit itself has no limit: a migration takes as long as it takes.
 WAIT_SECONDS = 4 * 3600
+ASK_SECONDS = 3
+# The tables are those of migrate_service.py.
+RECORDED = """select
+    exists (select from tandem_releases.migrated where service = %(service)s and release = %(release)s),
+    exists (select from tandem_releases.initialised where service = %(service)s)"""
 
 
 @dataclass(frozen=True)
@@ -53,6 +60,33 @@ class Migration:
         except FileNotFoundError:
             return False
 
+    def recorded(self) -> bool | None:
+        """Return whether the database records that nothing is left to do; None if it can't be asked."""
+        try:
+            import psycopg2
+        except ImportError:
+            return None
+        folder = host.SETTINGS / self.service / "migration"
+        try:
+            plan = json.loads((folder / "plan.json").read_text(encoding="utf-8"))
+            dsn = variable((folder / "environment").read_text(encoding="utf-8"), "DATABASE_DSN")
+            password = (folder / "credentials/database_password").read_text(encoding="utf-8").strip()
+            with closing(psycopg2.connect(dsn, password=password, connect_timeout=ASK_SECONDS)) as connection:
+                cursor = connection.cursor()
+                cursor.execute(RECORDED, {"service": self.service, "release": self.release})
+                migrated, initialised = cursor.fetchone()
+        except psycopg2.errors.UndefinedTable:
+            return False
+        except (OSError, ValueError, psycopg2.Error):
+            return None
+        return bool((migrated or not plan["migrate"]) and (initialised or not plan["init_command"]))
+
+    @property
+    def is_done(self) -> bool:
+        """Whether nothing is left to do, as far as this can be known without its unit."""
+        recorded = self.recorded()
+        return self.marked if recorded is None else recorded
+
 
 @dataclass(frozen=True)
 class Outcome:
@@ -65,7 +99,8 @@ class Outcome:
 
 
 def run(migrations: Sequence[Migration], systemd: Systemd) -> list[Outcome]:
-    """Run the units of all services at once and wait for them."""
+    """Run the units of all services with something to do, at once, and wait for them."""
+    migrations = [one for one in migrations if not (one.marked and one.recorded())]
     if not migrations:
         return []
     for migration in migrations:

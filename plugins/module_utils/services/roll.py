@@ -78,6 +78,8 @@ class Roller:
     """Applies plans. `alone`: services that run only on this host, so that callers have no alternative.
 
     `without_spare`: services whose spare instance does not start, each with a warning that says why.
+    `step`: `together` while other hosts restart instances too, so that they can't take this one's requests; `rest`
+    afterwards, for what was left; `all` for both.
     """
 
     managers: Managers
@@ -86,6 +88,7 @@ class Roller:
     clock: Clock = field(default_factory=Clock)
     health: Callable[[int, str, str], str] = health_problem
     alone: frozenset[str] = frozenset()
+    step: str = "all"
     without_spare: dict[str, str] = field(default_factory=dict)
 
     # -- what disturbs no request ------------------------------------------------------------------
@@ -246,13 +249,18 @@ class Roller:
         finally:
             self._come_back(service, number, whole, healthy)
 
+    def is_last(self, service: str, number: int) -> bool:
+        """Return whether an instance is the only one on this host that gets requests."""
+        servers = self.haproxy.servers(service)
+        return number in servers and servers[number].usable and not usable_elsewhere(servers, number)
+
+    def needs_other_hosts(self, service: str, number: int) -> bool:
+        """Return whether other hosts have to take the requests while an instance restarts."""
+        return service not in self.alone and self.is_last(service, number)
+
     def _leave(self, service: str, number: int) -> bool:
         """Let requests go elsewhere; returns whether the whole service left this host."""
-        servers = self.haproxy.servers(service)
-        if number not in servers:
-            return False
-        last = servers[number].usable and not usable_elsewhere(servers, number)
-        whole = last and service not in self.alone
+        whole = self.needs_other_hosts(service, number)
         if whole:
             self.haproxy.drain(service)
             self.clock.sleep(self.times.notice)

@@ -22,13 +22,20 @@ from .status import resident
 MEMINFO = Path("/proc/meminfo")
 
 
-def restart(roller: Roller, service: Expected, number: int, move: bool = True) -> None:
-    """Do what `Roller.restart` does, with a spare instance if no other one would serve. Raises `RollError`."""
-    start(roller, service, number, move)
+def restart(roller: Roller, service: Expected, number: int, move: bool = True) -> bool:
+    """Do what `Roller.restart` does, with a spare instance if no other one would serve. Raises `RollError`.
+
+    Returns False if the restart has to wait until the other hosts have finished theirs.
+    """
+    if roller.step != "rest":
+        start(roller, service, number, move)
+    if roller.step == "together" and roller.needs_other_hosts(service.name, number):
+        return False
     try:
         roller.restart(service, number, move)
     finally:
         stop(roller, service)
+    return True
 
 
 def start(roller: Roller, service: Expected, number: int, move: bool) -> None:
@@ -38,8 +45,11 @@ def start(roller: Roller, service: Expected, number: int, move: bool) -> None:
     revision starts.
     """
     servers = roller.haproxy.servers(service.name)
-    needed = number in servers and servers[number].usable and not usable_elsewhere(servers, number)
-    if not needed or SPARE not in servers or service.name in roller.without_spare:
+    if (
+        SPARE not in servers
+        or service.name in roller.without_spare
+        or not roller.is_last(service.name, number)
+    ):
         return
     service = replace(service, spare_port=servers[SPARE].port)
     before = roller.managers.having(service.name, number, service.manager)

@@ -120,7 +120,7 @@ def canary(roller: Roller, services: Sequence[Expected], predict: bool) -> Resul
 
 
 def _renew(roller: Roller, todo: Sequence[Plan], predict: bool) -> Result:
-    actions = restarts(todo)
+    actions, left = restarts(todo), list[str]()
     if actions and not predict:
         releases: dict[str, list[Plan]] = {}
         for item in todo:
@@ -129,23 +129,27 @@ def _renew(roller: Roller, todo: Sequence[Plan], predict: bool) -> Result:
         systemd.let_go([target for item in todo for target in item.targets("restart")])
         try:
             for parts in releases.values():
-                _restart(roller, parts)
-        except BaseException:
+                left += _restart(roller, parts)
+        finally:
             systemd.hold_again()
-            raise
-    return {"changed": bool(actions), "actions": actions, "restarts": []}
+    actions = [line for line in actions if line not in left]
+    return {"changed": bool(actions), "actions": actions, "restarts": left}
 
 
-def _restart(roller: Roller, todo: Sequence[Plan]) -> None:
-    """Restart different services at the same time, but one instance of each; begin no other after a failure."""
-    failed = Event()
+def _restart(roller: Roller, todo: Sequence[Plan]) -> list[str]:
+    """Restart different services at the same time, but one instance of each; begin no other after a failure.
+
+    Returns the restarts that have to wait for other hosts.
+    """
+    failed, left = Event(), []
 
     def restart(item: Plan) -> None:
         for number in item.restart:
             if failed.is_set():
                 return
             try:
-                spare.restart(roller, item.service, number)
+                if not spare.restart(roller, item.service, number):
+                    left.append(f"restart {item.service.name}@{number}")
             except BaseException:
                 failed.set()
                 raise
@@ -161,6 +165,7 @@ def _restart(roller: Roller, todo: Sequence[Plan]) -> None:
         if errors:
             known = [error for error in errors if isinstance(error, RollError)]
             raise RollError.of_all(known) if len(known) == len(errors) else errors[0]
+    return left
 
 
 def replaced(roller: Roller, services: Sequence[Expected], predict: bool) -> Result:

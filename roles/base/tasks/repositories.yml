@@ -1,22 +1,22 @@
 ---
 - name: Find package sources that Tandem does not manage
-  ansible.builtin.find:
-    paths: [/etc/apt, /etc/apt/sources.list.d]
-    patterns: ["*.list", "*.sources"]
-    excludes: ["{{ __base_repository_prefix }}*"]
-    contains: ".*://({{ __base_repository_hosts | map('regex_escape') | join('|') }})[:/ ].*"
+  tandem.platform.find_paths:
+    patterns: [/etc/apt/*.list, /etc/apt/*.sources, /etc/apt/sources.list.d/*.list, /etc/apt/sources.list.d/*.sources]
+    contains: "://({{ __base_repository_hosts | map('regex_escape') | join('|') }})[:/ ]"
   register: __base_repositories_beside
   when: __base_repository_hosts | length > 0
 
 # A pin by host name would also apply to Debian's own packages.
 - name: Check for duplicate package sources
   ansible.builtin.assert:
-    that: __base_repositories_beside.matched | default(0) == 0
+    that: others | length == 0
     fail_msg: >-
-      {{ __base_repositories_beside.files | default([]) | map(attribute='path') | join(', ') }} uses the same host as
+      {{ others | join(', ') }} uses the same host as
       an additional repository ({{ __base_repository_hosts | join(', ') }}). Next: set `origin` of that repository in
       platform_apt_repositories to the field Origin of its Release file.
     quiet: true
+  vars:
+    others: "{{ __base_repositories_beside.paths | default([]) | reject('search', '/' ~ __base_repository_prefix) }}"
 
 # The order counts: a source must not be there before its pin is, nor longer.
 - name: Deploy package sources with their keys and pins

@@ -1,29 +1,17 @@
 ---
 # All of this only reads, so check mode finds out the same.
-- name: Check whether Grafana is installed
+- name: Check whether Grafana is installed, or a package source has it
   tandem.platform.packages:
     names: ["{{ __grafana_wanted }}"]
+    look_up: true
   check_mode: true
   register: __grafana_missing
   changed_when: false
 
-- name: Check whether a package source has Grafana
-  ansible.builtin.command:
-    argv: [apt-cache, madison, grafana]
-  environment:
-    LC_ALL: C
-  check_mode: false
-  changed_when: false
-  register: __grafana_offers
-  when:
-    - grafana_package_file == ''
-    - __grafana_missing.missing | length > 0
-
 - name: Decide
   ansible.builtin.set_fact:
     __grafana_available: >-
-      {{ grafana_package_file != '' or __grafana_missing.missing | length == 0
-         or (__grafana_offers.stdout | default('')) is search('(?m)^\s*grafana\s*\|\s*' ~ (grafana_version | regex_escape) ~ '\s*\|') }}
+      {{ grafana_package_file != '' or __grafana_missing.missing | length == 0 or __grafana_missing.offered | length > 0 }}
 
 - name: Report that no package is available
   ansible.builtin.debug:

@@ -9,15 +9,13 @@
     units: "{{ __journal_upload_units }}"
 
 - name: Find the enabled journal uploaders
-  ansible.builtin.find:
-    paths: /etc/systemd/system/multi-user.target.wants
-    patterns: "journal-upload-*@*.service"
-    file_type: link
+  tandem.platform.find_paths:
+    patterns: [/etc/systemd/system/multi-user.target.wants/journal-upload-*@*.service]
   register: __journal_upload_enabled
 
 - name: Stop the uploaders of removed services and stores
   tandem.platform.units:
     units: >-
-      {{ __journal_upload_enabled.files | map(attribute='path') | map('basename')
+      {{ __journal_upload_enabled.paths | map('basename')
          | difference(__journal_upload_units | map(attribute='name'))
          | tandem.platform.for_each({'name': '{}', 'state': 'stopped', 'enabled': false}) }}

@@ -8,6 +8,8 @@ service_releases: {}
 service_deployment: {}
 service_migrate: "{{ service_list | map(attribute='name') | list }}"
 service_alone: []
+# all: one host at a time. together: all hosts at once, and then rest: one host at a time.
+service_restart_step: all
 service_timeouts:
   check_interval_ms: 1000
   check_timeout_ms: 1000

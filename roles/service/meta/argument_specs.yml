@@ -123,11 +123,18 @@ argument_specs:
       service_lease_seconds: *lease
       service_grace_seconds: *grace
   restart:
-    short_description: Restart outdated instances, for one host at a time
+    short_description: Restart outdated instances
     description:
-      - Run it after C(main) has run on all hosts, in a play with C(serial), for the hosts where
-        C(service_found.restarts) is not empty.
+      - Run it after C(main) has run on all hosts, for the hosts where C(service_found.restarts) is not empty.
     options:
+      service_restart_step:
+        description:
+          - C(all) restarts all instances, in a play with C(serial).
+          - C(together) is for all hosts at once. It returns in C(service_restarted.restarts) the instances during whose restart other hosts
+            would have to take the requests. C(rest) then restarts these, in a play with C(serial).
+        type: str
+        choices: [all, together, rest]
+        default: all
       service_alone: *alone
       service_timeouts: *timeouts
       service_start_seconds: *start

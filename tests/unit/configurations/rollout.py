@@ -57,8 +57,9 @@ RESULTS = {
     "__buckets_tested": {"rc": 0},
     "__promtail_newer": {"rc": 1},
     "__postgres_limits": {"created": True, "max_connections": 100, "problem": ""},
+    "sections": {"settled": [], "outdated": {}, "messages": {}},
     "postgres_settled": {"pending_restart": []},
-    "__journal_upload_enabled": {"files": []},
+    "__journal_upload_enabled": {"paths": []},
 }
 FACTS = {"distribution": "Debian", "distribution_major_version": "13", "virtualization_tech_guest": []}
 
@@ -188,7 +189,7 @@ class Run:
         for host in self.inventory.get_hosts():
             self.variables.set_host_facts(host.name, dict(FACTS))  # it is updated later
         for play, tasks in self.controller.plays:
-            hosts = self.inventory.get_hosts(play.hosts)
+            hosts = self.inventory.get_hosts(play.hosts.replace("{{ section }}", ""))
             if hosts:
                 self.run(tasks, play, hosts, [host.name for host in hosts])
             if self.rollout.refused:
@@ -198,6 +199,9 @@ class Run:
     def run(self, tasks, play, hosts, names):
         """Run tasks on hosts; `names` are all hosts of the play."""
         for task in tasks:
+            if task.args.get("_raw_params") in ("end_play", "end_host"):
+                hosts = [host for host in hosts if not self.holds(task, play, host, names)]
+                continue
             handler = getattr(self, "on_" + task.action.rpartition(".")[2], None)
             if handler is None and task.action not in INCLUDES:
                 self.register(task, hosts, RESULTS.get(task.register, {"changed": False}))
@@ -223,6 +227,10 @@ class Run:
                     return
             for name, some in included.items():
                 self.run(self.include(task, name, play), play, some, names)
+
+    def holds(self, task, play, host, names):
+        variables = self.variables.get_vars(play, host, task, _hosts=names, _hosts_all=names)
+        return all(TemplateEngine(self.loader, variables).evaluate_conditional(one) for one in task.when)
 
     def register(self, task, hosts, result):
         if task.register:

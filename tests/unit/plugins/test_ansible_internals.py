@@ -129,6 +129,37 @@ def test_ssh_words(in_action):
     assert 'User="ann"' in words
 
 
+def test_module_libraries():
+    found = internals.module_libraries()
+    assert Path(found["ansible/module_utils/basic.py"]).is_file()
+    assert not [name for name in found if "/facts/" in name]
+
+
+def test_module_arguments(in_action):
+    found = in_action("internals.module_arguments(self, 'a', {'b': (1,)}, task_vars)", "--check")["probe"][
+        "value"
+    ]
+    assert found["b"] == [1]
+
+
+def test_module_runner(tmp_path):
+    code = "import runpy, sys; run = runpy.run_path(sys.argv[1])['module_runner']('.')\n"
+    code += "run('ansible.modules.ping', sys.argv[2].encode())"
+    arguments = json.dumps({"ANSIBLE_MODULE_ARGS": {"data": "here"}})
+    done = subprocess.run(
+        [sys.executable, "-c", code, internals.__file__, arguments], capture_output=True, check=True
+    )
+    assert json.loads(done.stdout)["ping"] == "here"
+
+
+def test_module_result(in_action):
+    answer = {"rc": 0, "stdout": json.dumps({"stdout": "a\nb"}), "stderr": ""}
+    assert in_action(f"internals.module_result(self, {answer!r})['stdout_lines']")["probe"]["value"] == [
+        "a",
+        "b",
+    ]
+
+
 def test_notify(in_action):
     handlers = [{"name": name, "ansible.builtin.debug": {}} for name in ("a", "b")]
     expression = "internals.notify(self._task, [task_vars['inventory_hostname']])"
@@ -236,7 +267,7 @@ def test_an_unknown_version_ends_a_deployment_at_the_first_task(player, tmp_path
 OFFERED = {
     *("_task", "_loader", "_templar", "_connection", "_play_context", "_shared_loader_obj", "_shell"),
     *("_execute_module", "_make_tmp_path", "_remove_tmp_path", "_transfer_file", "_fixup_perms2"),
-    *("_diff", "_replace", "_asdict", "_exit"),
+    *("_diff", "_replace", "_asdict", "_exit", "_run_exitfuncs"),
 }
 PRIVATE_PARTS = ("ansible._internal", "ansible.executor", "ansible.playbook", "ansible.cli", "ansible.vars")
 

@@ -121,6 +121,16 @@ def test_an_interrupted_restart_continues_with_its_spare(host):
     assert host.events == ["take out 1", "start 1 as new", "put back 1", "take out 0", "stop users@0"]
 
 
+def test_hosts_restart_together_only_while_each_one_serves(host):
+    assert spare.restart(host.roller(step="together"), ONE, 1)
+    host.units, host.holds, host.runs_twice = {1: "old"}, {1: "old"}, False
+    assert not spare.restart(host.roller(step="together"), ONE, 1)
+    assert host.units == {1: "old"}
+    host.events.clear()
+    assert spare.restart(host.roller(step="rest"), ONE, 1)
+    assert host.events[:4] == ["drain users", "wait 5", "take out 1", "start 1 as new"]
+
+
 def test_a_spare_that_is_left_is_stopped(host):
     host.units, host.holds, host.servers_ = {0: "new", 1: "new"}, {}, {0: "UP", 1: "UP"}
     found = plan(ONE, host.instances(["users"], {})["users"], {}, "new", "new")
