@@ -13,11 +13,12 @@ import subprocess
 import time
 import urllib.request
 from collections.abc import Callable, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
 from .host import firewall
-from .host.systemd import failed_units
+from .host.systemd import failed_units, is_booting
 from .postgres import cluster as postgres_cluster
 from .postgres import host as postgres_host
 from .postgres.databases import METRICS_ROLE
@@ -33,6 +34,7 @@ VOLUMES = Path("/usr/lib/tandem/volume_backups.py")
 BACKUP_COPY = Path("/usr/lib/tandem/backup_copy.py")
 LOG_STORE = Path("/etc/systemd/system/tandem-victoria-logs.service")
 SECURITY_UPDATES = Path("/var/lib/prometheus/node-exporter/tandem_security_updates.prom")
+AT_ONCE = 4
 CALL_SECONDS = 10
 MARKER_KNOWN = "select to_regclass('stall_guard.degraded') is not null"
 MARKER_SQL = """
@@ -48,9 +50,12 @@ def look(components: Mapping[str, Component]) -> dict[str, Any]:
     """Return what each component found, and `errors`: the reasons of those that found nothing."""
     found: dict[str, Any] = {}
     errors: dict[str, str] = {}
-    for name, component in components.items():
+    # Most of them wait for another program.
+    with ThreadPoolExecutor(AT_ONCE) as pool:
+        answers = {name: pool.submit(component) for name, component in components.items()}
+    for name, answer in answers.items():
         try:
-            found[name] = component()
+            found[name] = answer.result()
         except Exception as error:
             # Whatever it is, the other components are still worth telling.
             errors[name] = " ".join(str(error).split()) or type(error).__name__
@@ -63,6 +68,7 @@ def components(wanted: Mapping[str, Any]) -> dict[str, Component]:
         "services": services,
         "certificates": certificates,
         "failed_units": failed_units,
+        "booting": is_booting,
         "connections": firewall.refused,
         "security_updates": security_updates,
     }

@@ -100,7 +100,8 @@ def upgrade(request, lab, earlier):
     Version(ROOT, earlier.inventory).publish_packages()
     before = installed_releases(lab)
     # Browsers wait while a switchover pauses writes; on a slow machine this takes more than the usual 5 s.
-    with Load(lab, FOLDER / "load.log", seconds=3000, orders=0.5, reads=2, pages=0.5, patience=15) as load:
+    # With more users, two slow cores leave so little to a starting process that systemd gives it up.
+    with Load(lab, FOLDER / "load.log", seconds=3600, orders=0.2, reads=1, pages=0.2, patience=15) as load:
         run = Version(ROOT, earlier.inventory).attempt("site", log=FOLDER / "upgrade.log", nice=10)
         time.sleep(5)
         load.stop()

@@ -85,7 +85,7 @@ class Found:
     def start_unconfirmed(self) -> bool:
         """Whether a start of `Type=exec` timed out. The program has no part in that, so another start can succeed.
 
-        systemd can miss the start of the program if it reloads at that moment.
+        It happens on a host that is overloaded for a moment.
         """
         return self.type == "exec" and self.result == "timeout" and not self.running
 
@@ -129,6 +129,12 @@ def failed_units() -> list[str]:
     if done.returncode != 0:
         raise OSError(f"systemd does not respond: {done.stderr.strip()}")
     return sorted(line.split()[0] for line in done.stdout.splitlines() if line.strip())
+
+
+def is_booting() -> bool:
+    """Return whether the host has not yet started all that it starts at boot."""
+    # `is-system-running` would also wait for the first backup.
+    return run(["is-active", "multi-user.target"], timeout=20).stdout.strip() == "inactive"
 
 
 def check(units: list[Wanted]) -> None:

@@ -26,6 +26,7 @@ from typing import Any
 
 from ansible import constants
 from ansible.errors import AnsibleConnectionFailure
+from ansible.utils.display import Display
 
 from .. import ansible_internals
 
@@ -43,6 +44,7 @@ class Channel:
 
     def __init__(self, action: Any, host: str) -> None:
         self._connection, self._address = action._connection, action._play_context.remote_addr
+        self._host = host
         name = hashlib.sha256(host.encode()).hexdigest()[:16]
         # Ansible makes this folder for each run, only for its user, and removes it afterwards.
         self._place = Path(constants.DEFAULT_LOCAL_TMP, f"channel-{name}")
@@ -68,6 +70,9 @@ class Channel:
         with self._connected() or self._opened() or contextlib.nullcontext() as relay:
             if relay is None:
                 return None
+            Display().vvv(
+                f"CHANNEL: {' '.join(call['module'].rpartition('.')[2] for call in calls)}", self._host
+            )
             line = b""
             with contextlib.suppress(OSError):
                 relay.sendall(json.dumps(calls).encode() + b"\n")

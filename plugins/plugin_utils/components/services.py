@@ -9,6 +9,7 @@ from typing import Any
 
 from ..component import Component, Model, on, target
 from ..model.autoscaling import autoscale_view
+from ..model.catalog import Catalog
 from ..model.catalog_values import BACKED_UP
 from ..model.copy_rules import is_isolated
 from ..model.image_rules import image_view
@@ -101,10 +102,18 @@ def _view(name: str, host: Host, local: list[str], model: Model) -> dict[str, An
         "health_host": health_host(name, service, platform.public_names),
         # Only what runs on this host: a unit can't wait for another host's.
         "depends_on": [needed for needed in service.depends_on if needed in local],
+        "boot_after": _boot_after(name, local, catalog),
         "database": database,
         **image_view(service),
         **({"isolated": True} if is_isolated(name, catalog) else {}),
     }
+
+
+def _boot_after(name: str, local: list[str], catalog: Catalog) -> list[str]:
+    """Return the units that come first after a boot: the proxies, then the web services and what they wait for."""
+    is_needed = any(name in catalog.services[other].depends_on for other in local)
+    is_early = catalog.services[name].port is not None or is_needed
+    return ["haproxy.service", "nginx.service"] if is_early else ["tandem-serving.service"]
 
 
 def _schedule(service: Service) -> dict[str, Any] | None:

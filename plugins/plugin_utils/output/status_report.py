@@ -218,6 +218,9 @@ def _units(made: Report, found: Mapping[str, Status]) -> None:
     failed = [f"{unit} on {host}" for host, units in told for unit in units]
     made.say("failed units", ", ".join(failed) or ("none" if told else "not known"))
     made.problems += [f"unit {unit} has failed" for unit in failed]
+    made.problems += [
+        f"{host} has not finished booting" for host, booting in _told(found, "booting") if booting
+    ]
 
 
 def _updates(made: Report, found: Mapping[str, Status]) -> None:

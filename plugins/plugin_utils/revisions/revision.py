@@ -376,8 +376,9 @@ def deployed_units(view: Mapping[str, Any], revision: str | None) -> list[str]:
 
 
 def after(view: Mapping[str, Any], known: Mapping[str, list[str]]) -> str:
-    """Return the units of the services that this one depends on, as After= takes them."""
-    return "".join(f" {name}" for needed in view["depends_on"] for name in known.get(needed, []))
+    """Return the units after which a service starts, as After= takes them."""
+    needed = [name for service in view["depends_on"] for name in known.get(service, [])]
+    return "".join(f" {name}" for name in (*view.get("boot_after", ()), *needed))
 
 
 def expected(inputs: Inputs, revision: str) -> dict[str, Any]:

@@ -1,6 +1,6 @@
 ---
 # Before the configuration, which is checked together with the files that it refers to.
-- name: Deploy the gateway's files and the script that saves the server state
+- name: Deploy the gateway's files and the scripts
   tandem.platform.files:
     directories:
       - path: /etc/haproxy
@@ -10,7 +10,6 @@
       - path: "{{ __haproxy_acme_list | dirname }}"
         when: "{{ __haproxy_requests_certificates }}"
       - path: /opt/tandem/lib
-        when: "{{ __haproxy_on_demand | length > 0 }}"
     files: "{{ __haproxy_gateway_files + __haproxy_script_files + __haproxy_acme_files }}"
 
 - name: Deploy the configuration
@@ -27,6 +26,8 @@
         notify: [Reload HAProxy]
       - template: unit.conf.j2
         path: /etc/systemd/system/haproxy.service.d/tandem.conf
+      - template: serving.service.j2
+        path: /etc/systemd/system/tandem-serving.service
 
 # If a key is removed, its file must go, too: a later configuration must not accept its tokens again.
 - name: Remove unused gateway files

@@ -12,3 +12,5 @@
         state: started
         enabled: true
         status_text: Ready.
+      - name: tandem-serving.service
+        enabled: true

@@ -21,7 +21,10 @@ __haproxy_on_demand: >-
 __haproxy_with_streams: >-
   {{ (haproxy_balancer or {}).services | default([]) | rejectattr('threads', 'defined') | map(attribute='name') | list
      + (haproxy_balancer or {}).services | default([]) | selectattr('threads', 'defined') | rejectattr('threads') | map(attribute='name') | list }}
+__haproxy_serving_seconds: 45
 __haproxy_script_files:
+  - source: wait_for_services.py
+    path: /opt/tandem/lib/wait_for_services.py
   - source: keep_servers.py
     path: /opt/tandem/lib/keep_servers.py
     when: "{{ __haproxy_on_demand | length > 0 }}"

@@ -91,7 +91,9 @@ def test_a_channel_that_does_not_open_is_given_up(remote, tmp_path, me):
 def test_a_lost_connection_is_opened_again(remote, tmp_path, me, signal):
     """A host that has booted does not answer on its former connections."""
     write, find, _ = tasks(tmp_path, me)
-    server = "$(pgrep -n -f '^/usr/bin/py.* -I -c .*serve' -s $(ps -o sid= -p $(head -1 $CALLS | cut -d' ' -f2)))"
+    server = (
+        "$(pgrep -n -f '^/usr/bin/py.* -I -c .*serve' -s $(ps -o sid= -p $(head -1 $CALLS | cut -d' ' -f2)))"
+    )
     kill = f"server={server}; kill -{signal} $server; sleep 7; kill -KILL $server; true"
     lose = {"name": "lose", "ansible.builtin.raw": kill, "become": False}
     played = remote.play([write, lose, find], **OVER_SSH)

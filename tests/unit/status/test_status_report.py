@@ -205,6 +205,7 @@ COPY = {
             "certificate haproxy of msk-app1 has ended",
         ),
         (change(("msk-app1", "failed_units"), ["x.service"]), "unit x.service on msk-app1 has failed"),
+        (change(("msk-app1", "booting"), True), "msk-app1 has not finished booting"),
         (
             change(("msk-app1", "errors"), {"services": "no bus"}),
             "services of msk-app1 can't be found out: no bus",
