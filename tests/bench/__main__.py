@@ -26,6 +26,7 @@ from tests.support.playbook import ROOT
 TANDEM = str(ROOT / ".venv" / "bin" / "tandem")
 LOGS = ROOT / ".cache" / "bench"
 IDLE_SECONDS = 60
+BOOT_SECONDS = 600
 # The page alone is there before the database.
 SHOP = ("/en/shop/", "/products/?size=1")
 RELEASED = "products"
@@ -104,10 +105,37 @@ def measure_lab(lab: Lab) -> Figures:
 
 
 def measure_second(_lab: Lab) -> Figures:
-    """A deployment that changes nothing."""
-    seconds = run("second", [TANDEM, "deploy"])
-    same = "nothing changed" in (LOGS / "second.log").read_text().lower()
-    return {"second `tandem deploy`": f"{seconds:.0f} s{'' if same else ', but it changed something'}"}
+    """A deployment that changes nothing: with all tasks, which leaves records, and with these records."""
+    figures = {}
+    for title, options in (
+        ("unchanged `tandem deploy --full`", ["--full"]),
+        ("unchanged `tandem deploy`", []),
+    ):
+        seconds = run("second", [TANDEM, "deploy", *options])
+        same = "nothing changed" in (LOGS / "second.log").read_text().lower()
+        figures[title] = f"{seconds:.0f} s{'' if same else ', but it changed something'}"
+    return figures
+
+
+def measure_variable(_lab: Lab) -> Figures:
+    """`tandem deploy` after a change of one variable of a service."""
+    override = {"services_override": {RELEASED: {"environment": {"MEASURED_AT": str(time.time())}}}}
+    seconds = run("variable", [TANDEM, "deploy", "-e", json.dumps(override)])
+    return {"`tandem deploy` after a changed variable": f"{seconds:.0f} s"}
+
+
+def measure_boot(lab: Lab) -> Figures:
+    """From the boot of the last edge's host until the shop answers there."""
+    env = lab.env()
+    (host,) = (name for name, one in env["hosts"].items() if one["address"] == env["edges"][-1])
+    lab.kill(host)
+    started = time.monotonic()
+    lab.boot(host)
+    while not shop_answers(env["edges"][-1], env["public_names"][0]):
+        if time.monotonic() - started > BOOT_SECONDS:
+            raise SystemExit(f"{host} does not answer {BOOT_SECONDS} s after its boot")
+        time.sleep(0.2)
+    return {"from a host's boot until its edge answers": f"{time.monotonic() - started:.0f} s"}
 
 
 def measure_release(_lab: Lab) -> Figures:
@@ -152,9 +180,11 @@ ROWS: dict[str, Callable[[Lab], Figures]] = {
     "bare": measure_bare,
     "lab": measure_lab,
     "second": measure_second,
+    "variable": measure_variable,
     "release": measure_release,
     "status": measure_status,
     "idle": measure_idle,
+    "boot": measure_boot,
 }
 
 

@@ -97,6 +97,20 @@ def test_a_project_from_heroku_runs_unchanged(lab, user, one_host):
     gallery.check_uploads(client)
 
 
+def test_no_request_fails_in_a_release_and_a_rollback_of_one_instance(lab, user, one_host):
+    entry = yaml.safe_load((user.folder / gallery.CATALOG).read_text())["services"]["notes"]
+    assert "instances" not in entry
+    code = user.folder / entry["app"] / "notes.py"
+    earlier = code.read_text()
+    code.write_text(f"{earlier}\n# The next release.\n")
+    with NotesLoad(lab, NAME, user.hosts[:1]) as load:
+        runs = [user.tandem(command, "notes") for command in ("deploy", "rollback")]
+    code.write_text(earlier)
+    print(f"release: {runs[0].seconds:.0f} s, rollback: {runs[1].seconds:.0f} s, {len(load.notes)} notes")
+    assert all(any("Restart" in task for task in run.changed_tasks()) for run in runs)
+    assert load.notes and load.failed == []
+
+
 def test_no_write_fails_while_the_platform_grows(user, growth):
     print(f"{len(growth.notes)} notes, none stored for at most {growth.longest_gap():.1f} s")
     assert growth.notes
