@@ -1,8 +1,13 @@
 """Deploy onto hosts made from nothing: predict, deploy, and change nothing more."""
 
+import re
+from collections import Counter
+
 from tests.support.cluster import wait_settled
 from tests.support.playbook import playbook
 
+MOST_FORKS = 45
+MOST_REQUESTS = 6  # to one host
 # What a check run's own login, package metadata and journal may touch.
 VOLATILE = (
     "/var/log/",
@@ -55,7 +60,18 @@ def test_second_run_changes_nothing(lab, logs):
     assert not run.hosts_changed, run.changed_tasks()
 
 
+def test_third_run_skips_all_sections(lab, logs):
+    """Processes and requests are counted, because they do not depend on the machine."""
+    run = playbook("site.yml", "-vvv", log=logs / "third.log")
+    assert run.rc == 0 and not run.hosts_changed, run.output[-4000:]
+    forks = sum(map(int, re.findall(r"(?: ok|skipped)=(\d+)", run.output.rpartition("PLAY RECAP")[2])))
+    requests = Counter(re.findall(r"^<(\S+)> (?:CHANNEL|SSH: EXEC)", run.output, re.MULTILINE))
+    print(f"third run: {run.seconds:.0f} s, {forks} forks, requests: {dict(requests)}")
+    assert 0 < forks <= MOST_FORKS
+    assert 0 < max(requests.values()) <= MOST_REQUESTS
+
+
 def test_check_on_converged_hosts_predicts_nothing(lab, logs):
-    run = playbook("site.yml", "--check", "--diff", log=logs / "check-converged.log")
+    run = playbook("site.yml", "--check", "--diff", "-e", "full_run=true", log=logs / "check-converged.log")
     assert run.rc == 0, run.output[-4000:]
     assert not run.hosts_changed, run.changed_tasks()

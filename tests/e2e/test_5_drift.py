@@ -22,7 +22,14 @@ def permissions(lab):
     return {entry["user"] for entry in json.loads(done.stdout)}
 
 
+def repairs(run):
+    assert run.rc == 0, run.output[-4000:]
+    return sorted(run.changed_tasks())
+
+
 def test_drift_is_repaired(lab, logs):
+    # Until all sections have records.
+    assert any(not repairs(playbook("site.yml", log=logs / "drift-before.log")) for _ in range(2))
     edge, app = EDGES[0], APP_HOSTS[-1]
     (user,) = (name for name in permissions(lab) if name.startswith(f"{SERVICE}."))
     for host, command in (
@@ -32,8 +39,14 @@ def test_drift_is_repaired(lab, logs):
     ):
         lab.run(host, command, timeout=60).check_returncode()
     psql(lab, primary(lab), f"revoke insert on public.orders from {SERVICE}", SERVICE)
+    psql(lab, primary(lab), "delete from tandem_releases.migrated", SERVICE)
     assert psql(lab, primary(lab), MAY_INSERT, SERVICE) == "f"
     assert user not in permissions(lab)
+
+    quick, full = (playbook("site.yml", "--check", *more) for more in ((), ("-e", "full_run=true")))
+    assert repairs(quick) == repairs(full)
+    assert any("Migrate the databases" in task for task in repairs(quick))
+    assert "Require Debian 13" in full.output and "Require Debian 13" not in quick.output
 
     # With -v, each changed task prints its changes.
     run = playbook("site.yml", "-v", log=logs / "drift.log")
