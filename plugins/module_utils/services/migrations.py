@@ -74,7 +74,7 @@ class Migration:
             with closing(psycopg2.connect(dsn, password=password, connect_timeout=ASK_SECONDS)) as connection:
                 cursor = connection.cursor()
                 cursor.execute(RECORDED, {"service": self.service, "release": self.release})
-                migrated, initialised = cursor.fetchone()
+                ((migrated, initialised),) = cursor.fetchall()
         except psycopg2.errors.UndefinedTable:
             return False
         except (OSError, ValueError, psycopg2.Error):

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 
-from .service import HIGHEST_PORT, Service, mounts
+from .catalog_values import HIGHEST_PORT
+from .service import Service, mounts
 
 
 def has_spare(service: Service) -> bool:
