@@ -8,6 +8,7 @@ from pathlib import Path
 from random import Random
 
 import pytest
+from ansible_collections.tandem.platform.plugins.module_utils.services import environment_files
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.env_files import read_env_file
 from ansible_collections.tandem.platform.plugins.plugin_utils.revisions.revision import (
     RevisionError,
@@ -212,3 +213,9 @@ def test_a_line_with_a_value_is_never_refused_and_leaves_the_others_alone():
         value = "".join(random.choices(pieces, k=random.randint(0, 7)))
         found = read_env_file(f"A=1\nX={quote}{value}{quote}\nLAST=1\n")
         assert (found.problems, found.values["LAST"], found.lines["X"]) == ([], "1", 2), value
+
+
+def test_a_variable_is_read_as_it_was_written():
+    values = {"A": 'x\nDSN="other"\n', "DSN": 'host=a "b" $c \\ `d`'}
+    text = environment_files.environment_text(values)
+    assert {name: environment_files.variable(text, name) for name in values} == values
