@@ -218,11 +218,11 @@ def test_a_database_takes_the_pools_of_all_its_processes(shop):
     limits = {item["name"]: item["connection_limit"] for item in shop.platform_views["postgres"]["databases"]}
     assert limits == {
         "users": 5 * 2 * 2 + 2 * 2 + 2,
-        "products": 5 * 2 + 2,
+        "products": 5 * (1 + 1) * 2 + 2,  # with the spare instance
         "orders": 5 * 2 * 2 + 2 * 2 + 2 * 2 + 2,
         "order_processing": 5 * 2 + 2 * 2 + 2,
         "notifications": 5 * 2 + (5 + 1) * 2 + 2,  # the digest has a lease
-        "audit": 5 * 2 + 5 * 2 + 2,
+        "audit": 5 * (1 + 1) * 2 + 5 * 2 + 2,
     }
 
 

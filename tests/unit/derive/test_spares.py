@@ -31,7 +31,7 @@ def test_only_one_instance_without_own_files_has_a_spare(shop, keys, expected):
 
 
 def test_the_port_is_of_no_service_and_no_component(shop):
-    shop.services["orders"] |= {"port": 5429, "instances": 1}
+    shop.services["orders"] |= {"port": 5429, "instances": 1, "volumes": []}
     assert spare_port(shop, port=5430) == 5434
     assert service(shop, "orders")["spare_port"] == 5433
 

@@ -54,6 +54,8 @@ def names_of_modules(root: Path) -> Iterator[tuple[str, Path]]:
         yield path.stem, path
     routing = yaml.safe_load((root / "meta" / "runtime.yml").read_text()).get("plugin_routing", {})
     for name, route in routing.get("modules", {}).items():
+        if "redirect" not in route:
+            continue
         path = folder / f"{route['redirect'].rpartition('.')[2]}.py"
         if (
             routing.get("action", {}).get(name) == route
