@@ -163,7 +163,7 @@ ARGUMENTS: dict[str, Any] = {
 }
 
 
-def roller(parameters: dict[str, Any]) -> Roller:
+def roller(parameters: dict[str, Any], check_mode: bool) -> Roller:
     """Return what acts on this host."""
     times = Times(
         start=parameters["start_seconds"],
@@ -171,7 +171,8 @@ def roller(parameters: dict[str, Any]) -> Roller:
         notice=parameters["notice_seconds"],
         back=parameters["back_seconds"],
     )
-    haproxy = Haproxy(Path(parameters["haproxy_socket"]))
+    # A run that is only predicted has not started it.
+    haproxy = Haproxy(Path(parameters["haproxy_socket"]), may_be_stopped=check_mode)
     return Roller(
         Managers(Systemd()), haproxy, times, alone=frozenset(parameters["alone"]), step=parameters["step"]
     )
@@ -206,7 +207,7 @@ def run(acting: Roller, parameters: dict[str, Any], check_mode: bool) -> dict[st
 def main() -> None:
     """Run the requested action and report the result."""
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
-    acting = roller(module.params)
+    acting = roller(module.params, module.check_mode)
     try:
         result = run(acting, module.params, module.check_mode)
     except (RollError, SystemdError, HaproxyError, host.HostError) as error:

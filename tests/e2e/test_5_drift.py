@@ -43,7 +43,8 @@ def test_drift_is_repaired(lab, logs):
     assert psql(lab, primary(lab), MAY_INSERT, SERVICE) == "f"
     assert user not in permissions(lab)
 
-    quick, full = (playbook("site.yml", "--check", *more) for more in ((), ("-e", "full_run=true")))
+    quick = playbook("site.yml", "--check", log=logs / "drift-quick.log")
+    full = playbook("site.yml", "--check", "-e", "full_run=true", log=logs / "drift-full.log")
     assert repairs(quick) == repairs(full)
     assert any("Migrate the databases" in task for task in repairs(quick))
     assert "Require Debian 13" in full.output and "Require Debian 13" not in quick.output

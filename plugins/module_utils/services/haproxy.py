@@ -75,14 +75,20 @@ def _counters(row: Mapping[str, str]) -> Counters:
 
 
 class Haproxy:
-    """Commands to HAProxy on its runtime socket."""
+    """Commands to HAProxy on its runtime socket. `may_be_stopped`: one that does not answer counts as absent."""
 
-    def __init__(self, path: Path = SOCKET) -> None:
+    def __init__(self, path: Path = SOCKET, may_be_stopped: bool = False) -> None:
         self.path = path
+        self.may_be_stopped = may_be_stopped
 
     @property
     def present(self) -> bool:
         """Whether HAProxy runs here."""
+        if self.may_be_stopped:
+            try:
+                self._talk("show version")
+            except OSError:
+                return False
         return self.path.exists()
 
     def servers(self, service: str) -> dict[int, Server]:
