@@ -2,7 +2,7 @@
 # Before each section of site.yml (`section`), unless an earlier import has decided about it. The hosts join the group settled_NAME
 # for each section that would change nothing on any of them; its plays exclude that group. -e full_run=true skips no section.
 - name: Find what would change nothing
-  hosts: "platform:!unreachable:!settled_{{ section }}:!outdated_{{ section }}"
+  hosts: "platform:!unreachable:!settled_{{ section | default('hosts') }}:!outdated_{{ section | default('hosts') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true

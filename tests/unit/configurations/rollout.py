@@ -190,7 +190,7 @@ class Run:
         for host in self.inventory.get_hosts():
             self.variables.set_host_facts(host.name, dict(FACTS))  # it is updated later
         for play, tasks in self.controller.plays:
-            hosts = self.inventory.get_hosts(play.hosts.replace("{{ section }}", ""))
+            hosts = self.inventory.get_hosts(play.hosts.partition(":!settled_{{")[0])
             if hosts:
                 self.run(tasks, play, hosts, [host.name for host in hosts])
             if self.rollout.refused:
