@@ -116,7 +116,7 @@ SUITES = (
     end_to_end("4_release", f"releases/ {RELEASES}"),
     end_to_end("4_rollback", f"rollback {RELEASES}"),
     end_to_end("4_verbs", "verbs service_status service_logs service_command playbooks/service.yml"),
-    end_to_end("5_drift", "placing files.py units.py known_state"),
+    end_to_end("5_drift", "placing files.py units.py known_state sections channel"),
     end_to_end("5_one_entry", "cleanup"),
     end_to_end("5_ports", "firewall components/"),
     end_to_end("6_copy", "copies copied_ copy_rules copying postgres_copy preview"),
