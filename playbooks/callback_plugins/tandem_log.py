@@ -12,7 +12,6 @@ this one.
 from __future__ import annotations
 
 import time
-from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -24,8 +23,6 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.output.result_writ
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.deployer import deployer
 
 MOST_HOSTS = 3
-
-needs_connection = cache(ansible_internals.needs_connection)
 
 
 class CallbackModule(CallbackBase):
@@ -126,7 +123,7 @@ class CallbackModule(CallbackBase):
 
 def connects(task: Any) -> bool:
     """Return whether a task runs on its host."""
-    return not task.delegate_to and needs_connection(task.action)
+    return not task.delegate_to and ansible_internals.needs_connection(task.action)
 
 
 def run(play: Any, host: str, text: str, passwords: dict[str, Any]) -> dict[str, Any]:

@@ -12,22 +12,23 @@ from __future__ import annotations
 
 import re
 from contextlib import suppress
-from functools import cache
 from pathlib import Path
 from typing import Any
 
 from ansible import constants, context
 from ansible.plugins.callback import CallbackBase
 from ansible_collections.tandem.platform.plugins.plugin_utils import ansible_internals
-from ansible_collections.tandem.platform.plugins.plugin_utils.output.progress import about, debug_text
+from ansible_collections.tandem.platform.plugins.plugin_utils.output.progress import (
+    DEBUG_ACTIONS,
+    about,
+    debug_text,
+)
 from ansible_collections.tandem.platform.plugins.plugin_utils.sections import inputs, notes
 from ansible_collections.tandem.platform.plugins.plugin_utils.sections.records import Records
 
 SITE = inputs.COLLECTION / "playbooks/site.yml"
 # They are no modules of the host, or find what changes only with a new system.
 HARMLESS = re.compile(r"tandem\.platform\..*|gather_facts|ansible\.builtin\.(include_\w+|meta)")
-
-needs_connection = cache(ansible_internals.needs_connection)
 
 
 def is_whole_deployment(playbook: Path) -> bool:
@@ -79,12 +80,12 @@ class CallbackModule(CallbackBase):
         notes.run.changed |= changed
         if changed or result.warnings or result.deprecations:
             notes.spoil()
-        elif task.action == "ansible.builtin.debug":
+        elif task.action in DEBUG_ACTIONS:
             for one in result.result.get("results", [result.result]):
                 text = "" if one.get("skipped") else debug_text(one)
                 if text:
                     notes.add(message=text if task.run_once else about(result.host.get_name(), text))
-        elif not HARMLESS.fullmatch(task.action) and needs_connection(task.action):
+        elif not HARMLESS.fullmatch(task.action) and ansible_internals.needs_connection(task.action):
             notes.spoil()
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:

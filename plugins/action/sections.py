@@ -40,10 +40,8 @@ class ActionModule(HostAction):
                 "skip": {"type": "bool", "default": True},
             }
         )
-        names, host = (
-            inputs.SECTIONS[inputs.SECTIONS.index(given["first"]) :],
-            variables["inventory_hostname"],
-        )
+        names = inputs.SECTIONS[inputs.SECTIONS.index(given["first"]) :]
+        host = variables["inventory_hostname"]
         result.update(changed=False, settled=[], messages={})
         run, channel, store = notes.run, self.channel(variables), secret_lookup(self).store(variables)
         whole = set(variables["ansible_play_hosts"]) == set(variables["groups"]["platform"])

@@ -19,6 +19,7 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.output import inhe
 from ansible_collections.tandem.platform.plugins.plugin_utils.output.live_line import LiveLine
 from ansible_collections.tandem.platform.plugins.plugin_utils.output.progress import (
     ASKING_ACTIONS,
+    DEBUG_ACTIONS,
     Stage,
     about,
     debug_text,
@@ -50,8 +51,6 @@ requirements:
 author:
   - The Tandem authors
 """
-
-DEBUG_ACTIONS = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 
 
 class CallbackModule(DefaultCallback):

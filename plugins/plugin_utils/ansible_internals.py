@@ -18,7 +18,7 @@ import copy
 import json
 import os
 from collections.abc import Callable, Mapping, Sequence
-from functools import partial
+from functools import cache, partial
 from pathlib import Path
 from typing import Any
 
@@ -170,6 +170,7 @@ def notify(task: Any, handlers: Sequence[str]) -> None:
         task.notify = [*(task.notify or []), *handlers]
 
 
+@cache
 def needs_connection(action: str) -> bool:
     """Return whether an action connects to its host. Modules without an action plugin do."""
     from ansible.plugins.loader import action_loader

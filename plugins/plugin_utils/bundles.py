@@ -25,6 +25,7 @@ def execute_with_bundle(
     """
     if not fetched and (result := action.through_channel(module, arguments, variables, bundle)) is not None:
         return dict(result)
+    # A later run could not repeat the call: the file is removed.
     notes.spoil()
     action._make_tmp_path()
     shell = action._connection._shell

@@ -36,13 +36,16 @@ class HostAction(ActionBase):
             super()._execute_module(module_name=name, module_args=arguments, task_vars=task_vars, **options)
         )
 
+    def _host(self, variables: Mapping[str, Any]) -> str:
+        return str(self._task.delegate_to or variables.get("inventory_hostname"))
+
     def channel(self, variables: Mapping[str, Any]) -> Channel | None:
         """Return the channel to the task's host, if the task can use one."""
         host = self._task.delegate_to
         own = variables.get("ansible_delegated_vars", {}).get(host, {}) if host else variables
         python = str(self._templar.template(own.get("ansible_python_interpreter", PYTHON)))
         unusual = self._task.async_val or any(self._task.environment or [])
-        channel = Channel(self, str(host or variables.get("inventory_hostname")))
+        channel = Channel(self, self._host(variables))
         return (
             channel if channel.is_possible and not unusual and python.startswith((PYTHON, "auto")) else None
         )
@@ -70,7 +73,7 @@ class HostAction(ActionBase):
             call["bundle"] = base64.b64encode(bundle.read_bytes()).decode()
         if (answers := channel.ask([call])) is None:
             return None
-        notes.called(str(self._task.delegate_to or variables["inventory_hostname"]), call, answers[0])
+        notes.called(self._host(variables), call, answers[0])
         return ansible_internals.module_result(self, answers[0])
 
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 import platform
 import socket
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from . import host
@@ -52,37 +53,42 @@ def start(roller: Roller, service: Expected, number: int, move: bool) -> None:
     ):
         return
     service = replace(service, spare_port=servers[SPARE].port)
-    before = roller.managers.having(service.name, number, service.manager)
-    running = before.instance(service.name, number)
-    origin = before.origin(service.name, number, service.revision)
     _drop(roller, service)
-    problem = _obstacle(service.spare_port, running)
-    if not problem and move:
-        manager = roller.managers.named(service.manager)
-        problem = _try(roller, manager, service, service.revision, None)
-        if problem:
-            what = f"does not start with revision {service.revision}"
-            outcome = (
-                f"It got no request, and {service.name}@{number} still runs its previous revision. If the new one "
-                "can't run beside it, write update_order: stop-first."
-            )
-            report = roller.report(manager, service, SPARE, what, problem, outcome)
-            _drop(roller, service)
-            # Otherwise the new revision is not to blame: this service can't run twice.
-            if not _try(roller, before, service, running.revision, origin):
-                _drop(roller, service)
-                raise RollError(report, service.name)
-    elif not problem:
-        problem = _try(roller, before, service, running.revision, origin)
-    if problem:
-        _drop(roller, service)
+    if problem := _start_process(roller, service, number, move):
         roller.without_spare[service.name] = (
             f"{service.name} on {platform.node()} is stopped before it starts again, because a second process on port "
             f"{service.spare_port} does not start: {problem}. Next: let it listen on $PORT, or write "
             "update_order: stop-first"
         )
+        _drop(roller, service)
     else:
         roller.put_back(service, SPARE, healthy=True)
+
+
+def _start_process(roller: Roller, service: Expected, number: int, move: bool) -> str:
+    """Start the spare instance, and return why the service can't have one; "" if it is healthy. Raises `RollError`."""
+    before = roller.managers.having(service.name, number, service.manager)
+    running = before.instance(service.name, number)
+    origin = before.origin(service.name, number, service.revision)
+    try_running_revision = partial(_try, roller, before, service, running.revision, origin)
+    if problem := _obstacle(service.spare_port, running):
+        return problem
+    if not move:
+        return try_running_revision()
+    manager = roller.managers.named(service.manager)
+    if not (problem := _try(roller, manager, service, service.revision, None)):
+        return ""
+    what = f"does not start with revision {service.revision}"
+    outcome = (
+        f"It got no request, and {service.name}@{number} still runs its previous revision. If the new one "
+        "can't run beside it, write update_order: stop-first."
+    )
+    report = roller.report(manager, service, SPARE, what, problem, outcome)
+    _drop(roller, service)
+    if try_running_revision():
+        return problem  # the new revision is not to blame: this service can't run twice
+    _drop(roller, service)
+    raise RollError(report, service.name)
 
 
 def stop(roller: Roller, service: Expected) -> None:

@@ -23,9 +23,9 @@ CHECKS = 2  # per host with a local port for databases: its HAProxy checks which
 # Replication is not counted: walsenders have a limit of their own (max_wal_senders).
 
 
-def runtime_connections(service: Service, hosts: int) -> int:
-    """Return the most connections that an entry's instances open on all its hosts together."""
-    return instance_connections(service) * service.instances * hosts
+def runtime_connections(service: Service, hosts: int, spare: bool = False) -> int:
+    """Return the most connections that an entry's instances open on all its hosts together; `spare`: with one more."""
+    return instance_connections(service) * (service.instances + spare) * hosts
 
 
 def instance_connections(service: Service) -> int:
@@ -44,9 +44,7 @@ def connection_limit(service: str, catalog: Catalog, inventory: Inventory) -> in
     The pools of spare instances count only here: they exist for seconds, for one service at a time.
     """
     pools = [
-        instance_connections(process)
-        * (process.instances + has_spare(process))
-        * len(inventory.in_group(process.hosts))
+        runtime_connections(process, len(inventory.in_group(process.hosts)), has_spare(process))
         for process in catalog.processes(service).values()
     ]
     return sum(pools) + MIGRATIONS + exporter_connections(inventory)

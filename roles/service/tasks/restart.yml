@@ -1,5 +1,5 @@
 ---
-# After tasks/main.yml has run on all of them.
+# After tasks/main.yml has run on all hosts.
 - name: Restart outdated instances
   tandem.platform.instances:
     state: current
