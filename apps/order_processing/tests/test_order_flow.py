@@ -99,9 +99,9 @@ class Platform:
         }
 
     def queued(self):
-        names = [
-            name for name in self.broker.plan.queues() if not name.startswith(("audit", "keeper", "watcher"))
-        ]
+        """Only of the workers that run here: other tests share the broker, and their retries can arrive late."""
+        consumers = ("orders:", "order-processing:", "notifications:")
+        names = [name for name in self.broker.plan.queues() if name.startswith(consumers)]
         return {queue: self.broker.count(queue) for name in names for queue in (name, f"{name}:dead")}
 
     def check(self, acknowledged, shopper):
