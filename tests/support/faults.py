@@ -17,21 +17,23 @@ from tests.support.orderstate import found, payment_gap, queue_leaders, stock, w
 from tests.support.playbook import playbook
 
 WORKERS = r"/bin/[a-z-]+ (relay|consume)$"
+HOLD_SECONDS = 20.0
+LONGEST_LOAD_SECONDS = 1800.0
 
 
 @dataclass(frozen=True)
 class Fault:
     """A fault: how it begins and how it is undone, given the lab, the primary and the standby.
 
-    hold: seconds between the two, under load. total: seconds of load.
+    hold: seconds between the two, under load. total: seconds of load; None: until the fault is undone.
     promise: seconds without a successful write that profile `fast` allows (docs/postgres.md).
     """
 
     name: str
     begin: Callable[[Lab, str, str], None]
     end: Callable[[Lab, str, str], None]
-    hold: float = 20.0
-    total: float = 40.0
+    hold: float = HOLD_SECONDS
+    total: float | None = 40.0
     promise: float = 12.0
 
 
@@ -86,6 +88,16 @@ def kill_queue_leader(lab: Lab, _primary: str, _standby: str) -> None:
     lab.kill(queue_leaders(lab)[0])
 
 
+def kill_in_turn(lab: Lab, first: str, second: str) -> None:
+    """Power off the primary's host. Then, three times: boot it, and power off the other once Postgres has both."""
+    lab.kill(first)
+    for killed, other in ((first, second), (second, first), (first, second)):
+        time.sleep(HOLD_SECONDS)
+        lab.boot(killed)
+        wait_settled(lab, timeout=300)
+        lab.kill(other)
+
+
 def boot_brokers(lab: Lab, _primary: str, _standby: str) -> None:
     """Power on what is off of the broker's hosts."""
     for host in BROKERS:
@@ -134,6 +146,7 @@ FAULTS = {
         Fault(
             "hang-primary", lambda lab, p, s: signal(lab, p, "STOP"), lambda lab, p, s: signal(lab, p, "CONT")
         ),
+        Fault("kill-in-turn", kill_in_turn, lambda lab, p, s: boot(lab, s), total=None),
         Fault("kill-standby", lambda lab, p, s: lab.kill(s), lambda lab, p, s: boot(lab, s)),
         Fault("cut-primary-site", lambda lab, p, s: lab.cut(site(p)), heal),
         Fault("cut-link-datacenters", lambda lab, p, s: lab.cut_link(*DATACENTERS), heal),
@@ -161,11 +174,13 @@ def run_fault(lab: Lab, fault: Fault, log: Path) -> Outcome:
     wait_settled(lab)
     leader, follower = primary(lab), standby(lab)
     before = stock(lab)
-    with Load(lab, log, seconds=fault.total) as load:
+    with Load(lab, log, seconds=fault.total or LONGEST_LOAD_SECONDS) as load:
         time.sleep(5)
         fault.begin(lab, leader, follower)
         time.sleep(fault.hold)
         fault.end(lab, leader, follower)
+        if fault.total is None:
+            load.stop()
     whole_after = wait_settled(lab)
     contradictions = load.lost_or_doubled()
     quiet_after = wait_quiet(lab)
