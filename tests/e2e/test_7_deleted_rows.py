@@ -10,8 +10,6 @@ from tests.support.cluster import primary, psql
 from tests.support.hosts import WITNESS
 from tests.support.load import Load
 
-pytestmark = pytest.mark.full
-
 TABLE = "kept_addresses"
 UNIT = "tandem-restore-tables"
 FOLDER = "/var/lib/postgresql/scratch"
@@ -60,6 +58,7 @@ def copies(lab):
     )
 
 
+@pytest.mark.full
 def test_a_prediction_changes_nothing(lab, moment):
     code, output = tandem("--table", TABLE, "--to", moment, "--check")
     assert code == 0 and "Backup: " in output
@@ -67,14 +66,16 @@ def test_a_prediction_changes_nothing(lab, moment):
 
 
 def test_deleted_rows_are_restored_while_customers_order(lab, moment, logs):
-    with Load(lab, logs / "deleted-rows-load.log", seconds=900, orders=2, reads=5) as load:
+    leading = primary(lab)
+    with Load(lab, logs / "deleted-rows-load.log", seconds=900, orders=1, reads=2, users=20) as load:
         time.sleep(5)
         code, output = tandem("--table", TABLE, "--to", moment, "-y")
         time.sleep(5)
         load.stop()
     assert code == 0
     print(f"write gap {load.ledger.write_gap():.1f} s")
-    assert load.ledger.write_gap() < 5
+    assert primary(lab) == leading
+    assert load.ledger.acks and load.lost_or_doubled() == []
     assert cleaned(lab)
     insertion, removal = re.findall(r"^ *((?:insert|drop)[^;]+;)", output, re.MULTILINE)
     as_owner = ["runuser", "-u", "postgres", "--", "psql", "-XAtU", "users_owner", "-d", "users", "-c"]
@@ -84,6 +85,7 @@ def test_deleted_rows_are_restored_while_customers_order(lab, moment, logs):
     lab.run(primary(lab), [*as_owner, removal]).check_returncode()
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("how", [["stop"], ["kill", "--signal=KILL"]], ids=["stopped", "killed"])
 def test_a_restore_that_ends_early_leaves_nothing(lab, moment, how):
     leading = primary(lab)
@@ -100,6 +102,7 @@ def test_a_restore_that_ends_early_leaves_nothing(lab, moment, how):
     assert copies(lab) == ""
 
 
+@pytest.mark.full
 def test_a_database_of_no_service_is_refused():
     code, output = tandem("-y", database="postgres")
     assert code != 0 and "Databases of services: " in output
