@@ -148,8 +148,8 @@ entry: setup ## Test name servers and virtual IPs on the running lab, also durin
 	@$(PYTEST) tests/entry -v -s
 
 .PHONY: bench
-bench: setup ## Measure deployments and the idle lab and print a table; some rows with ROWS="second release status idle"
-	@$(VENV)/python -m tests.bench $(ROWS)
+bench: setup ## Measure deployments and the idle lab and print a table; some rows with ROWS="second release status idle"; beside an earlier version with DEPLOYED=99bccd7d
+	@$(VENV)/python -m tests.bench $(if $(DEPLOYED),--deployed $(DEPLOYED)) $(ROWS)
 
 .PHONY: bench-web
 bench-web: setup ## Measure on the running lab of LAB=full how fast the shop answers

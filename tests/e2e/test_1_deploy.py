@@ -1,8 +1,5 @@
 """Deploy onto hosts made from nothing: predict, deploy, and change nothing more."""
 
-import re
-from collections import Counter
-
 from tests.support.cluster import wait_settled
 from tests.support.playbook import playbook
 
@@ -64,11 +61,9 @@ def test_third_run_skips_all_sections(lab, logs):
     """Processes and requests are counted, because they do not depend on the machine."""
     run = playbook("site.yml", "-vvv", log=logs / "third.log")
     assert run.rc == 0 and not run.hosts_changed, run.output[-4000:]
-    forks = sum(map(int, re.findall(r"(?: ok|skipped)=(\d+)", run.output.rpartition("PLAY RECAP")[2])))
-    requests = Counter(re.findall(r"^<(\S+)> (?:CHANNEL|SSH: EXEC)", run.output, re.MULTILINE))
-    print(f"third run: {run.seconds:.0f} s, {forks} forks, requests: {dict(requests)}")
-    assert 0 < forks <= MOST_FORKS
-    assert 0 < max(requests.values()) <= MOST_REQUESTS
+    print(f"third run: {run.seconds:.0f} s, {run.forks} forks, requests: {dict(run.requests)}")
+    assert 0 < run.forks <= MOST_FORKS
+    assert 0 < max(run.requests.values()) <= MOST_REQUESTS
 
 
 def test_check_on_converged_hosts_predicts_nothing(lab, logs):

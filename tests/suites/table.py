@@ -74,7 +74,8 @@ def upgrade(commit: str) -> Suite:
         "roles/rabbitmq",
         "preview",
     )
-    return Suite(f"upgrade-{commit}", ("make", "upgrade", f"DEPLOYED={commit}"), ("tests/upgrade/",), words)
+    paths = ("tests/upgrade/", "tests/support/versions.py")
+    return Suite(f"upgrade-{commit}", ("make", "upgrade", f"DEPLOYED={commit}"), paths, words)
 
 
 RELEASES = "roles/service/ /services/ revisions"

@@ -7,6 +7,7 @@ import re
 import subprocess
 import tempfile
 import time
+from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -34,6 +35,16 @@ class Run:
     def hosts_changed(self) -> dict[str, int]:
         """Only the hosts on which something changed."""
         return {host: count for host, count in self.changed.items() if count}
+
+    @property
+    def forks(self) -> int:
+        """How many tasks were started, for all hosts together."""
+        return sum(map(int, re.findall(r"(?: ok|skipped)=(\d+)", self.output.rpartition("PLAY RECAP")[2])))
+
+    @property
+    def requests(self) -> Counter[str]:
+        """How many commands and module calls each host got; only for a run with `-vvv`."""
+        return Counter(re.findall(r"^<(\S+)> (?:CHANNEL|SSH: EXEC)", self.output, re.MULTILINE))
 
     def changed_tasks(self) -> list[str]:
         """The tasks that reported a change, with their hosts; for a person who asks what was not idempotent."""

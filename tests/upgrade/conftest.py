@@ -21,7 +21,7 @@ import yaml
 from lab import Lab
 from tests.support.load import Load
 from tests.support.playbook import ROOT, Run
-from tests.upgrade.versions import Version, installed_releases, unpack
+from tests.support.versions import Version, installed_releases, unpack
 
 FOLDER = ROOT / ".cache" / "upgrade"
 FORMAT_1, FORMAT_2 = "ed14efa", "99bccd7d"

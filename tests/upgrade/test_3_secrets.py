@@ -15,7 +15,7 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.private_fi
 from tests.support.hosts import WITNESS, of
 from tests.support.playbook import ROOT
 from tests.support.secrets import secret, unpack
-from tests.upgrade.versions import Version
+from tests.support.versions import Version
 
 FOLDER = "/var/lib/tandem-secrets"
 KEY = "pgbackrest/cipher_pass"

@@ -10,8 +10,8 @@ import pytest
 from tests.support.cluster import primary, psql
 from tests.support.playbook import ROOT
 from tests.support.shop import Browser
+from tests.support.versions import Version, installed_releases
 from tests.upgrade.test_6_messages import wait
-from tests.upgrade.versions import Version, installed_releases
 
 FILES = Path(__file__).parent / "documented"
 TASKS = 20

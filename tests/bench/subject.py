@@ -1,0 +1,79 @@
+"""What `make bench` measures: a version of Tandem, and the lab that it deploys."""
+
+from __future__ import annotations
+
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+
+from lab import Lab
+from lab.core import DEFAULT_INVENTORY
+from tests.support.playbook import ROOT
+from tests.support.versions import Version, unpack
+
+LOGS = ROOT / ".cache" / "bench"
+
+
+@dataclass(frozen=True)
+class Subject:
+    """A version with the lab's inventory of its own checkout. `variables`: more for the environment of its commands."""
+
+    version: Version
+    lab: Lab
+    variables: Mapping[str, str] = field(default_factory=dict)
+
+    @classmethod
+    def of(cls, commit: str | None) -> Subject:
+        """Return a commit, which is unpacked into the cache, or this checkout for None."""
+        checkout = LOGS / commit if commit else ROOT
+        if commit:
+            shutil.rmtree(checkout, ignore_errors=True)
+            unpack(commit, checkout)
+        hosts = checkout / DEFAULT_INVENTORY.relative_to(ROOT)
+        return cls(Version(checkout, hosts.parent), Lab([hosts]))
+
+    @property
+    def hosts(self) -> list[str]:
+        """The names of all hosts but those of users."""
+        return [name for name, host in self.lab.env()["hosts"].items() if "outside" not in host["classes"]]
+
+    def tandem(self, *words: str, accepted: Sequence[int] = (0,)) -> tuple[float, str]:
+        """Run the command; return its seconds and its output. Ends the program after another exit code."""
+        LOGS.mkdir(parents=True, exist_ok=True)
+        log, started = LOGS / f"{words[0]}.log", time.monotonic()
+        # Connections that Ansible keeps open would hold a pipe.
+        with log.open("w") as output:
+            done = subprocess.run(
+                [sys.executable, "-m", "tandem_cli", *words],
+                cwd=self.version.checkout,
+                env={**self.version.environment, **self.variables},
+                stdin=subprocess.DEVNULL,
+                stdout=output,
+                stderr=subprocess.STDOUT,
+                check=False,
+            )
+        if done.returncode not in accepted:
+            raise SystemExit(f"tandem {' '.join(words)} failed:\n{log.read_text()[-4000:]}\nLog: {log}")
+        return time.monotonic() - started, log.read_text()
+
+    @contextmanager
+    def delayed(self, milliseconds: int) -> Iterator[Subject]:
+        """Return the subject with SSH connections of its own, on which a round trip takes this much longer."""
+        proxy = f"{sys.executable} {Path(__file__).with_name('delay.py')} %h %p {milliseconds}"
+        with tempfile.TemporaryDirectory() as sockets:
+            variables = {
+                "ANSIBLE_SSH_EXTRA_ARGS": f"-o 'ProxyCommand={proxy}'",
+                "ANSIBLE_SSH_CONTROL_PATH_DIR": sockets,
+            }
+            try:
+                yield replace(self, variables=variables)
+            finally:
+                for path in Path(sockets).iterdir():
+                    command = ["ssh", "-O", "exit", "-o", f"ControlPath={path}", "-"]
+                    subprocess.run(command, capture_output=True, check=False)
