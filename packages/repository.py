@@ -26,7 +26,8 @@ def publish(debs: Iterable[Path]) -> Path:
     try:
         public = signing.public()
         target = places.repositories() / _name(listed, public)
-        if not target.is_dir():
+        # Also an earlier one is signed again: apt ignores a release that is older than the one that it has.
+        if not (target.is_dir() and places.repository().resolve() == target.resolve()):
             _make(target, listed, public)
     finally:
         signing.rest()
@@ -54,6 +55,7 @@ def _make(target: Path, debs: list[Path], public: str) -> None:
     (making / "Release").write_text(run("apt-ftparchive", *options, "release", ".", folder=making))
     signing.sign(making / "Release", making / "InRelease")
     (making / KEY).write_text(public)
+    shutil.rmtree(target, ignore_errors=True)
     making.rename(target)
     say(f"signed a repository of {', '.join(deb.name for deb in debs)}")
 

@@ -2,6 +2,8 @@
 
 import stat
 import subprocess
+import time
+from dataclasses import replace
 
 import pytest
 
@@ -91,3 +93,12 @@ def test_a_new_package_replaces_the_repository_in_one_step(built, recipe, progra
     again = deb.make(recipe, program, "amd64", places.built("small", "key2"))
     assert repository.publish([again]).readlink() != old
     assert old.is_dir()  # a host may be reading it
+
+
+def test_apt_sees_packages_that_are_published_again(built, recipe, program, cache):
+    """As after `make packages` in the checkout of another version."""
+    other = deb.make(replace(recipe, revision=0), program, "amd64", places.built("small", "key2"))
+    for package, version in ((built, "1.52.2-1"), (other, "1.52.2"), (built, "1.52.2-1")):
+        time.sleep(1)  # the dates of releases have whole seconds
+        link = repository.publish([package])
+        assert f"Candidate: {version}\n" in apt(cache, link, link / repository.KEY)[1]
