@@ -1,5 +1,7 @@
 """Users notice nothing of the upgrade, and a second run changes nothing."""
 
+from tests.upgrade.conftest import FOLDER
+
 
 def test_no_request_failed_and_no_order_is_lost_or_doubled(present, upgrade):
     assert upgrade.load.lost_or_doubled() == []
@@ -11,6 +13,6 @@ def test_no_service_is_built_again(present, upgrade):
 
 
 def test_a_second_run_changes_nothing(present):
-    again = present.play("site")
+    again = present.play("site", log=FOLDER / "second.log")
     print(f"second run: {again.seconds:.0f} s")
     assert again.hosts_changed == {}, again.changed_tasks()

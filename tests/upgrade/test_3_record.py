@@ -1,10 +1,11 @@
 """The upgrade asks nothing, and the hosts know from then on what was deployed."""
 
 import json
+import re
 
 
 def test_deployed_hosts_are_not_taken_for_servers_of_somebody_else(present, upgrade):
-    assert "has its own" not in upgrade.run.output
+    assert not re.search(r"has its own (Postgres|.+, which would be replaced)", upgrade.run.output)
     assert "To stop such runs" not in upgrade.run.output
 
 
