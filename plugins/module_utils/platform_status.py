@@ -35,6 +35,8 @@ BACKUP_COPY = Path("/usr/lib/tandem/backup_copy.py")
 LOG_STORE = Path("/etc/systemd/system/tandem-victoria-logs.service")
 SECURITY_UPDATES = Path("/var/lib/prometheus/node-exporter/tandem_security_updates.prom")
 AT_ONCE = 4
+# To connect, these components change the user of the whole process. So nothing runs beside them.
+AS_POSTGRES = ("monitor", "outboxes")
 CALL_SECONDS = 10
 MARKER_KNOWN = "select to_regclass('stall_guard.degraded') is not null"
 MARKER_SQL = """
@@ -48,18 +50,26 @@ Component = Callable[[], Any]
 
 def look(components: Mapping[str, Component]) -> dict[str, Any]:
     """Return what each component found, and `errors`: the reasons of those that found nothing."""
-    found: dict[str, Any] = {}
-    errors: dict[str, str] = {}
-    # Most of them wait for another program.
+    answers = {name: _attempt(component) for name, component in components.items() if name in AS_POSTGRES}
+    # Most of the others wait for another program.
+    others = {name: component for name, component in components.items() if name not in AS_POSTGRES}
     with ThreadPoolExecutor(AT_ONCE) as pool:
-        answers = {name: pool.submit(component) for name, component in components.items()}
-    for name, answer in answers.items():
-        try:
-            found[name] = answer.result()
-        except Exception as error:
-            # Whatever it is, the other components are still worth telling.
-            errors[name] = " ".join(str(error).split()) or type(error).__name__
+        answers |= zip(others, pool.map(_attempt, others.values()), strict=True)
+    found = {name: answer for name, answer in answers.items() if not isinstance(answer, Exception)}
+    errors = {
+        name: " ".join(str(answer).split()) or type(answer).__name__
+        for name, answer in answers.items()
+        if isinstance(answer, Exception)
+    }
     return {**found, "errors": errors}
+
+
+def _attempt(component: Component) -> Any:
+    """Return what a component found, or its exception: whatever it is, the others are still worth telling."""
+    try:
+        return component()
+    except Exception as error:
+        return error
 
 
 def components(wanted: Mapping[str, Any]) -> dict[str, Component]:

@@ -43,7 +43,7 @@ def have_driver() -> bool:
 
 @contextmanager
 def as_postgres() -> Iterator[None]:
-    """Run as the user postgres: the server identifies it by the operating system (peer)."""
+    """Run as the user postgres, in all threads: the server identifies it by the operating system (peer)."""
     if os.geteuid() != 0:
         yield
         return

@@ -2,6 +2,7 @@
 
 import os
 import subprocess
+import threading
 import time
 
 import pytest
@@ -22,6 +23,19 @@ NONE = {
 
 def fails():
     raise RuntimeError("no\nbus")
+
+
+@pytest.mark.parametrize("name", ["monitor", "outboxes"])
+def test_nothing_runs_while_the_process_is_the_user_postgres(name):
+    connecting = threading.Event()
+
+    def connect():
+        connecting.set()
+        time.sleep(0.3)
+        connecting.clear()
+
+    found = platform_status.look({"services": lambda: connecting.wait(0.2), name: connect})
+    assert found == {"services": False, name: None, "errors": {}}
 
 
 def test_a_part_that_fails_leaves_the_others():
