@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import re
 import shutil
+import time
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -22,6 +23,7 @@ from .plan import Expected
 from .roll import Roller
 
 JOURNALS = Path("/var/log/journal")
+JOB_START_SECONDS = 10
 RELEASE = re.compile(r"/services/([a-z0-9-]+)/releases/([0-9a-f]+)/")
 
 
@@ -187,7 +189,10 @@ def _running(name: str, manifest: dict[str, Any], found: Iterable[Instance], sys
     """Return the revisions of an entry's processes; "" is one of them when that of some process is not known."""
     running = {item.revision for item in found if item.running}
     if manifest.get("timer"):
-        timer = timers.look(name, systemd)
+        # A job that has just started tells its revision only when systemd has executed its program.
+        end = time.monotonic() + JOB_START_SECONDS
+        while (timer := timers.look(name, systemd)).pid and not timer.revision and time.monotonic() < end:
+            time.sleep(0.2)
         running |= {timer.revision} if timer.pid else set()
     return running
 

@@ -546,6 +546,16 @@ def test_release_stays_as_long_as_a_part_needs_it(host):
     assert not releases.parent.exists()
 
 
+def test_a_job_that_is_just_starting_does_not_keep_an_old_revision(host, monkeypatch):
+    host.install("digest", "a1", age=0)
+    for revision in ("aaa", "bbb"):
+        host.deploy_timer("digest", revision, "a1")
+    host.run("digest", "", 11, ActiveState="activating")
+    host.save()
+    monkeypatch.setattr(service_cleanup.time, "sleep", lambda _: host.run("digest", "bbb", 11))
+    assert service_cleanup.unused(["digest"], host.managers, 0) == [host.folder / "etc/digest/revisions/aaa"]
+
+
 def test_release_stays_while_a_timers_run_has_it(host):
     for number, release in enumerate(["a1", "a2"]):
         host.install("orders", release, age=number)
