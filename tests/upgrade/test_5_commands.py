@@ -9,6 +9,10 @@ from tests.e2e.test_7_documented_commands import REFUSED, arguments
 from tests.support.playbook import ROOT
 
 RELEASED = ROOT / "tests/unit/promises/released"
+# Other tests keep dead letters until later, and have let the earlier log store crash some minutes ago.
+EXPECTED = re.compile(
+    r"alert (DeadLetters|LogsNotDelivered|UnitRestartsOften .*tandem-victoria-logs\.service)"
+)
 
 
 def commands():
@@ -29,11 +33,10 @@ def test_documented_command(present, command):
     name, *options = shlex.split(command.removeprefix("tandem.platform."))
     run = present.attempt(name, "--check", *options)
     if name == "status" and run.rc:
-        # Another test keeps dead letters until later.
         problems = re.findall(
             r"^ +- (.+)", run.output.partition("Problems:\n")[2].partition("TASK [")[0], re.MULTILINE
         )
-        assert problems and all(line.startswith("alert DeadLetters") for line in problems), run.output[-3000:]
+        assert problems and all(EXPECTED.match(line) for line in problems), run.output[-3000:]
         return
     refusal = next(
         (text for start, text in REFUSED.items() if command.startswith(f"tandem.platform.{start}")), ""
