@@ -8,6 +8,7 @@ import subprocess
 import sys
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
 from lab import Lab
 from tests.support.hosts import EDGES
@@ -67,7 +68,7 @@ class Version:
         """Fail if programs would use the command or the collection of another checkout."""
         command = [sys.executable, "-c", "import tandem_cli; print(tandem_cli.__file__)"]
         collections = ["ansible-galaxy", "collection", "list", "tandem.platform", "--format=json"]
-        options = {"cwd": self.checkout, "env": self.environment, "text": True}
+        options: dict[str, Any] = {"cwd": self.checkout, "env": self.environment, "text": True}
         file = subprocess.check_output(command, **options).strip()
         (folder,) = json.loads(subprocess.check_output(collections, **options))
         assert Path(file).is_relative_to(self.checkout / "src"), file
