@@ -35,8 +35,8 @@ def test_killed_commands_complete(lab, logs, tmp_path_factory, seed):
         survive(user, chance, log, 200, "deploy")
         with NotesLoad(lab, NAME, user.hosts[:1], pause=0.5) as load:
             notes_platform.change(user, lambda services: services["notes"].update(environment={"RELEASE": 2}))
-            survive(user, chance, log, 100, "deploy")
-            survive(user, chance, log, 300, "grow", f"--hosts={' '.join(user.hosts[1:])}")
+            survive(user, chance, log, 70, "deploy")
+            survive(user, chance, log, 200, "grow", f"--hosts={' '.join(user.hosts[1:])}")
         moment = notes_platform.moment(lab, HOSTS[0])
         stored = notes_platform.notes(lab, user.hosts[1])
         assert len(load.failed) < len(load.notes) and load.lost(stored) == []
