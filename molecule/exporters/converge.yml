@@ -57,7 +57,7 @@
               local postgres tandem_exporter peer map=exporter
           - path: /etc/postgresql/17/main/pg_ident.conf
             content: "exporter prometheus tandem_exporter\n"
-      notify: Read them
+      notify: Reload the configuration
 
     - name: Reload the configuration
       ansible.builtin.meta: flush_handlers
