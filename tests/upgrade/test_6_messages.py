@@ -66,7 +66,8 @@ def test_a_dead_letter_is_listed_and_requeued(lab, present, stored):
     assert not mails(lab, mail)
     present.play("dead_letters", *options, "-e", "verb=requeue", "-e", "id=all")
     wait(lambda: mails(lab, mail), 60)
-    assert queued(lab)[DEAD] == 0
+    # RabbitMQ updates the length of a quorum queue every 5 s.
+    wait(lambda: queued(lab)[DEAD] == 0, 30)
 
 
 def mails(lab, message_id):
