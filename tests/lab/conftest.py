@@ -32,18 +32,23 @@ class SmallLab:
         assert done.returncode == 0 or not check, f"lab {verb} {words}: {done.stderr}"
         return done
 
-    def interrupt(self, verb, seconds):
-        """Start a verb and press Ctrl-C after some seconds. A terminal sends the signal to the whole process group."""
+    def interrupt(self, verb, seconds, printed=""):
+        """Start a verb, and press Ctrl-C some seconds after it has printed a text, or after its start."""
         process = subprocess.Popen(
-            [PROJECT / "lab" / "lab", verb, "-i", self.inventory],
+            # Background jobs of a shell ignore the signal, and so would their children.
+            ["env", "--default-signal=INT", PROJECT / "lab" / "lab", verb, "-i", self.inventory],
             env={**os.environ, "TANDEM_LAB_NAME": NAME},
             stdin=subprocess.DEVNULL,
-            stderr=subprocess.DEVNULL,
+            stderr=subprocess.PIPE,
+            text=True,
             start_new_session=True,
         )
+        assert not printed or any(printed in line for line in process.stderr)
         time.sleep(seconds)
+        # A terminal sends the signal to the whole process group.
         os.killpg(process.pid, signal.SIGINT)
-        return process.wait(60)
+        process.communicate(timeout=60)
+        return process.returncode
 
     def run(self, host, command, check=True):
         """Run a shell command in a host, not over its network; return what it printed."""

@@ -15,10 +15,10 @@ def test_all_hosts_answer_within_the_promise(booted):
     assert "5 hosts answer SSH (5 booted)" in said
 
 
-@pytest.mark.parametrize("seconds", [1, 3])
-def test_up_continues_after_an_interruption(booted, seconds):
+@pytest.mark.parametrize(("seconds", "printed"), [(1, ""), (0, "booting")])
+def test_up_continues_after_an_interruption(booted, seconds, printed):
     booted("clean")
-    assert booted.interrupt("up", seconds) != 0
+    assert booted.interrupt("up", seconds, printed) != 0
     assert "5 hosts answer SSH" in booted("up").stderr
     for host in booted.env()["hosts"]:
         assert booted.run(host, "systemctl is-system-running --wait") == "running"
