@@ -37,7 +37,7 @@ def test_a_newer_build_stays_and_one_without_the_journal_is_reported(host: Any) 
     said(host, "echo '# the systemd journal is not compiled into this build' >>/usr/bin/promtail")
     output = " ".join(play(CONVERGE, promtail_version="3.6.10").split())
     said(host, "sed -i '$d' /usr/bin/promtail")
-    assert "WARNING: this build of Promtail can't read the journal" in output
+    assert "WARNING: this build of Promtail cannot read the journal" in output
     assert said(host, "dpkg-query --show promtail").split() == ["promtail", "3.6.11"]
 
 

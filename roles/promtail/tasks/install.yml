@@ -47,6 +47,6 @@
 - name: Report that it can't
   ansible.builtin.debug:
     msg: >-
-      WARNING: this build of Promtail can't read the journal, so the logs of the system and of most services don't reach Loki.
+      WARNING: this build of Promtail cannot read the journal, so the logs of the system and of most services do not reach Loki.
       Next: set platform_logs.store to victorialogs.
   when: __promtail_without_journal.rc | default(1) == 0
