@@ -15,7 +15,9 @@ from tests.suites.table import ROOT, SUITES, Needs, Suite
 
 # Runs a command for a lab, and returns whether it succeeded.
 Execute = Callable[[Sequence[str], Needs], bool]
-NEW_LAB = (("lab/lab", "down"), ("lab/lab", "clean"), ("make", "lab"))
+# A failed suite can leave the secrets in the middle of a rotation.
+NEW_SECRETS = ("rm", "-rf", "inventories/lab/.secrets", "inventories/lab-full/.secrets")
+NEW_LAB = (("lab/lab", "down"), ("lab/lab", "clean"), NEW_SECRETS, ("make", "lab"))
 
 
 def execute(command: Sequence[str], needs: Needs) -> bool:
