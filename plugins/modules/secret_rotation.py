@@ -33,7 +33,7 @@ options:
     type: bool
     default: false
   absent:
-    description: Hosts that the last deployment did not reach. Old values stay valid meanwhile.
+    description: Hosts that the last deployment did not reach. Old values stay in use meanwhile.
     type: list
     elements: str
     default: []

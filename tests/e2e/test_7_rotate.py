@@ -117,6 +117,11 @@ def test_all_are_changed_while_a_host_is_off(lab, logs, before):
     with load(lab, logs / "rotate-load.log", both, address) as made:
         assert f"{host} did not respond" in rotate(logs / "rotate-2.log", "--all")
         lab.boot(host)
+        # It has only the old values, and works with them before any deployment.
+        wait_settled(lab, 300)
+        for node in of("data"):
+            refused = ["journalctl", "-qbu", "tandem-postgres", "--grep=password authentication failed"]
+            assert lab.run(node, refused).stdout == ""
         rotate(logs / "rotate-3.log", "--all")
         wait_settled(lab)
         made.stop()

@@ -68,8 +68,9 @@ class Rotation:
         revoke: bool = False,
         change_recovery_key: Callable[[], None] = lambda: None,
     ) -> Progress:
-        """Do the next step of each secret. Old values stay valid while hosts are `absent`: these still use them.
+        """Do the next step of each secret.
 
+        While hosts are `absent`, new values are only created: these hosts return with the old ones, and know no others.
         `revoke`: remove the old values that are used outside of the platform, too, and create no new ones.
         """
         progress, record, running = Progress(), self._record(), self._running(revoke)
@@ -83,7 +84,7 @@ class Rotation:
                 "deploys enters it at: tandem secrets join"
             )
         steps = {name: "" for name in first if name != RECOVERY_KEY}
-        steps |= {name: phase for name, phase in running.items() if not (absent and self._waits(name, phase))}
+        steps |= {} if absent else running
         for name, phase in steps.items():
             self._step(name, phase)
         progress.changed = bool(first or steps)
@@ -113,10 +114,6 @@ class Rotation:
             for name, phase in phases.items()
             if phase == "next" or (phase and (revoke or not self.selected[name].before_revoke))
         }
-
-    def _waits(self, name: str, phase: str) -> bool:
-        """Return whether the step needs all hosts. One without the next signing key would reject its tokens."""
-        return phase == "previous" or self.selected[name] is SIGNING_KEYS
 
     def _step(self, name: str, phase: str) -> None:
         store, family = self.store, self.selected[name]
