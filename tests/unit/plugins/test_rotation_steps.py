@@ -105,15 +105,19 @@ def test_all_are_changed_in_three_steps(store):
     assert sorted(store.directory.rglob("*.previous")) == []
 
 
-def test_old_values_stay_valid_while_a_host_is_off(store):
+def test_old_values_stay_in_use_while_a_host_is_off(store):
+    old = store.get("postgres/shop")
     step(store, "databases", begin=True, absent=["b"])
-    step(store, "databases", absent=["b"])
     waits = step(store, "databases", absent=["b"])
     assert not waits.changed
     assert waits.lines[0].startswith("b did not respond")
-    assert store.place("postgres/shop.previous").exists()
+    assert store.get("postgres/shop") == old
     # The same command again, when the host is back, continues and does not start anew.
+    new = store.find("postgres/shop.next")
     assert step(store, "databases", begin=True).changed
+    assert store.get("postgres/shop") == new
+    assert not step(store, "databases", absent=["b"]).changed
+    assert step(store, "databases").changed
     assert not store.place("postgres/shop.previous").exists()
 
 
@@ -226,7 +230,7 @@ def test_a_complete_rotation_is_not_continued_for_a_key_that_is_changed_in_anoth
 def test_a_rotation_is_continued_after_the_host_that_was_off_is_removed(store):
     store.get("valkey/tandem/b")
     command(store, "all", known=[*KNOWN, {"name": "valkey/tandem/b", "kind": "random"}], absent=["b"])
-    password = store.get("postgres/shop")
+    password = store.find("postgres/shop.next")
     command(store, "all")
     assert (rotation.phase(store, "postgres/shop"), store.get("postgres/shop")) == ("", password)
 
