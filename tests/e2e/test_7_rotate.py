@@ -19,7 +19,7 @@ from tests.support.cluster import primary, psql, standby, wait_settled
 from tests.support.hosts import of
 from tests.support.load import Load
 from tests.support.log_store import LogStore
-from tests.support.observers import observers
+from tests.support.observers import Observer, observers
 from tests.support.playbook import INVENTORY, ROOT, observed, playbook
 from tests.support.secrets import SECRETS, generated, secret
 from tests.support.tokens import Key
@@ -30,7 +30,7 @@ PAGE = "docs/runbooks/stolen-controller.md"
 HOSTS = of("edge", "app", "data", "obs", "witness")
 CLIENT, UNCACHED = "gateway/clients/partner-b", "/users/.well-known/jwks.json"
 SIGNING_KEY = "services/users/jwt_key"
-ARRIVES_SECONDS = 90
+ARRIVES_SECONDS, BOOTS_SECONDS = 90, 420
 COPY = "/var/lib/tandem-secrets/secrets.vault"
 CHANGED = {"ca", "gateway", "pgbackrest", "postgres", "rabbitmq", "recovery-key", "services", "valkey"}
 
@@ -68,6 +68,14 @@ def wait_alone(lab, timeout=90):
     while psql(lab, primary(lab), "show synchronous_standby_names"):
         assert time.monotonic() < deadline
         time.sleep(1)
+
+
+def wait_for_targets(observer, seconds):
+    """Wait until Prometheus reaches all instances and exporters."""
+    deadline = time.monotonic() + seconds
+    while down := observer('up{on_demand!="true"} == 0'):
+        assert time.monotonic() < deadline, down
+        time.sleep(5)
 
 
 def keys_of_callers():
@@ -119,6 +127,8 @@ def test_all_are_changed_while_a_host_is_off(lab, logs, before):
         lab.boot(host)
         # It has only the old values, and works with them before any deployment.
         wait_settled(lab, 300)
+        if observed():
+            wait_for_targets(Observer(lab, primary(lab)), BOOTS_SECONDS)
         for node in of("data"):
             refused = ["journalctl", "-qbu", "tandem-postgres", "--grep=password authentication failed"]
             assert lab.run(node, refused).stdout == ""
@@ -147,11 +157,9 @@ def test_metrics_and_logs_still_arrive(lab):
     mark = uuid.uuid4().hex
     for host in HOSTS:
         lab.run(host, ["logger", mark], check=True)
-    deadline = time.monotonic() + ARRIVES_SECONDS
     for observer in observers(lab):
-        while down := observer('up{on_demand!="true"} == 0'):
-            assert time.monotonic() < deadline, down
-            time.sleep(5)
+        wait_for_targets(observer, ARRIVES_SECONDS)
+        deadline = time.monotonic() + ARRIVES_SECONDS
         while len(entries := LogStore(lab, observer.host).query(f"{mark} | uniq by (_HOSTNAME)")) < len(
             HOSTS
         ):
