@@ -195,7 +195,9 @@ class Node:
         members = found[1].members if found else None
         steps = entry(self.name, self.module.params["nodes"], self.absent, members)
         if found and "forget" in steps:
-            cli.run(["rabbitmqctl", "--node", found[0], "forget_cluster_node", self.name])
+            # It removes the node from each queue in turn.
+            words = ["rabbitmqctl", "--node", found[0], "forget_cluster_node", self.name]
+            cli.run(words, self.module.params["timeout"])
         self.mark(JOINING)
         self.start()
         if found:
