@@ -70,9 +70,8 @@ def wait_alone(lab, timeout=90):
         time.sleep(1)
 
 
-def wait_for_targets(observer, seconds):
-    """Wait until Prometheus reaches all instances and exporters."""
-    deadline = time.monotonic() + seconds
+def wait_for_targets(observer, deadline):
+    """Wait until Prometheus reaches all instances and exporters. `deadline`: of `time.monotonic`."""
     while down := observer('up{on_demand!="true"} == 0'):
         assert time.monotonic() < deadline, down
         time.sleep(5)
@@ -128,7 +127,7 @@ def test_all_are_changed_while_a_host_is_off(lab, logs, before):
         # It has only the old values, and works with them before any deployment.
         wait_settled(lab, 300)
         if observed():
-            wait_for_targets(Observer(lab, primary(lab)), BOOTS_SECONDS)
+            wait_for_targets(Observer(lab, primary(lab)), time.monotonic() + BOOTS_SECONDS)
         for node in of("data"):
             refused = ["journalctl", "-qbu", "tandem-postgres", "--grep=password authentication failed"]
             assert lab.run(node, refused).stdout == ""
@@ -157,9 +156,9 @@ def test_metrics_and_logs_still_arrive(lab):
     mark = uuid.uuid4().hex
     for host in HOSTS:
         lab.run(host, ["logger", mark], check=True)
+    deadline = time.monotonic() + ARRIVES_SECONDS
     for observer in observers(lab):
-        wait_for_targets(observer, ARRIVES_SECONDS)
-        deadline = time.monotonic() + ARRIVES_SECONDS
+        wait_for_targets(observer, deadline)
         while len(entries := LogStore(lab, observer.host).query(f"{mark} | uniq by (_HOSTNAME)")) < len(
             HOSTS
         ):
