@@ -149,6 +149,8 @@ kept:
   returned: always
 """
 
+FORGET_S = 180  # it changes the members of every queue
+
 SPEC: dict[str, Any] = {
     **CLUSTER_SPEC,
     "server": {"type": "dict", "required": True},
@@ -230,7 +232,7 @@ class Broker:
             elif self.module.params["remove"]:
                 self.changes.append(f"node {name} was removed from the cluster")
                 if not self.module.check_mode:
-                    cli.run(["rabbitmqctl", "forget_cluster_node", name])
+                    cli.run(["rabbitmqctl", "forget_cluster_node", name], FORGET_S)
 
     def have(self) -> None:
         """Create missing objects, update changed ones."""

@@ -9,11 +9,14 @@ import http.client
 import json
 import socket
 import ssl
+import time
 from collections.abc import Mapping
 from typing import Any
 from urllib.parse import quote
 
 ADDRESS = "127.0.0.1"
+# RabbitMQ closes a connection after 5 s without a request, such as while `rabbitmqctl` runs on a busy host.
+IDLE_S = 1.0
 
 
 class ApiError(Exception):
@@ -53,14 +56,18 @@ class Api:
         self.connection = _Connection(int(server["port"]), server["name"], context, timeout_s)
         token = base64.b64encode(f"{user}:{password}".encode()).decode("ascii")
         self.headers = {"Authorization": f"Basic {token}", "Content-Type": "application/json"}
+        self.answered_at = time.monotonic()
 
     def call(self, method: str, path: str, body: object = None) -> Any:
         """Answer of one request, parsed; raises `ApiError`."""
+        if time.monotonic() - self.answered_at > IDLE_S:
+            self.connection.close()  # the request opens a new one
         try:
             content = None if body is None else json.dumps(body)
             self.connection.request(method, path, content, self.headers)
             answer = self.connection.getresponse()
             said = answer.read().decode(errors="replace")
+            self.answered_at = time.monotonic()
         except (ConnectionRefusedError, FileNotFoundError) as error:
             raise Unreachable(
                 f"RabbitMQ's API does not listen on {ADDRESS}:{self.connection.port}"
