@@ -55,8 +55,11 @@ def rotate(log, *arguments):
 
 
 def load(lab, log, ca, off):
-    """Load on the edges that are on, from clients that trust these CAs."""
-    made = Load(lab, log, seconds=7200, orders=1, reads=3)
+    """Load on the edges that are on, from clients that trust these CAs.
+
+    Few orders: one a second overloads two slow cores while all instances restart, and the shop then answers 503.
+    """
+    made = Load(lab, log, seconds=7200, orders=0.3, reads=3)
     made.settings["ca"] = ca
     made.settings["addresses"] = [edge for edge in made.settings["addresses"] if edge != off]
     return made
