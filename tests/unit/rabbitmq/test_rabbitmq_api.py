@@ -2,11 +2,12 @@
 
 import http.server
 import ssl
-import subprocess
 import threading
 
 import pytest
 from ansible_collections.tandem.platform.plugins.module_utils.rabbitmq import api
+
+from tests.support.s3_store import CA, KEY, create_certificate
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -29,11 +30,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
 @pytest.fixture
 def server(tmp_path):
-    command = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc"]
-    files = ["-keyout", tmp_path / "key.pem", "-out", tmp_path / "certificate.pem"]
-    subprocess.run([*command, *files, "-subj", "/CN=node.test"], check=True, capture_output=True)
+    create_certificate(tmp_path, api.ADDRESS)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(tmp_path / "certificate.pem", tmp_path / "key.pem")
+    context.load_cert_chain(tmp_path / CA, tmp_path / KEY)
     with http.server.ThreadingHTTPServer((api.ADDRESS, 0), Handler) as server:
         server.closed = threading.Event()
         server.socket = context.wrap_socket(server.socket, server_side=True)
@@ -43,7 +42,7 @@ def server(tmp_path):
 
 
 def test_a_request_after_a_slow_command_has_a_new_connection(server, tmp_path):
-    where = {"port": server.server_port, "name": "node.test", "ca": tmp_path / "certificate.pem"}
+    where = {"port": server.server_port, "name": api.ADDRESS, "ca": tmp_path / CA}
     client = api.Api(where, "tandem", "dummy")
     first = client.get("whoami")
     assert server.closed.wait(60)
