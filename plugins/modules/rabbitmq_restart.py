@@ -119,6 +119,20 @@ class Restart:
         done = subprocess.run([self.module.params["revision"]], capture_output=True, text=True, check=True)
         return done.stdout != running.read_text(encoding="utf-8")
 
+    def command(self, *words: str) -> str:
+        """Return the output of a command that may be repeated; raises CliError.
+
+        The node may not listen yet. It also ends a handshake after 7 s, which a host that has just booted can need.
+        """
+        end = time.monotonic() + self.timeout_s
+        while True:
+            try:
+                return cli.run(words, self.timeout_s + 30)
+            except cli.Unreachable:
+                if time.monotonic() > end:
+                    raise
+            time.sleep(1)
+
     def lacking(self) -> list[str]:
         """Return the nodes that do not run."""
         try:
@@ -156,15 +170,15 @@ class Restart:
     def drain(self) -> bool:
         """Wait until no queue depends on this node, and move leaders and connections away; raises CliError."""
         self.gate()
-        cli.run(["rabbitmq-upgrade", "drain"], self.timeout_s)
+        self.command("rabbitmq-upgrade", "drain")
         return True
 
     def ready(self) -> bool:
         """Wait as after a restart; return whether the node was still drained by an interrupted run."""
-        cli.run(["rabbitmqctl", "await_startup", "--timeout", str(self.timeout_s)], self.timeout_s + 30)
-        drained = "true" in cli.run(["rabbitmqctl", "--silent", "eval", DRAINED])
+        self.command("rabbitmqctl", "await_startup", "--timeout", str(self.timeout_s))
+        drained = "true" in self.command("rabbitmqctl", "--silent", "eval", DRAINED)
         if drained:
-            cli.run(["rabbitmq-upgrade", "revive"], self.timeout_s)
+            self.command("rabbitmq-upgrade", "revive")
         self.gate()
         self.rebalance()
         return drained
@@ -172,7 +186,7 @@ class Restart:
     def rebalance(self) -> None:
         """Distribute the leaders of all queues, if this is the last node."""
         if self.module.params["rebalance"]:
-            cli.run(["rabbitmq-queues", "rebalance", "quorum"], self.timeout_s)
+            self.command("rabbitmq-queues", "rebalance", "quorum")
 
     def restart(self) -> None:
         """Move the leaders away, restart, wait."""

@@ -31,12 +31,17 @@ exec erl -noinput -hidden -boot no_dot_erlang -name "tandem$(($$ % 1000))-$NODEN
 """
 DISTRIBUTION_PORT = 25672
 TAIL_LINES = 15
+UNREACHABLE = "unable to perform an operation on node"
 
 Run = Callable[[Sequence[str], float], str]
 
 
 class CliError(Exception):
     """A command failed; the message contains the end of its output and is for the user."""
+
+
+class Unreachable(CliError):
+    """A command got no connection to its node, or lost it."""
 
 
 def run(words: Sequence[str], timeout_s: float = 60) -> str:
@@ -60,7 +65,8 @@ def _output(command: Sequence[str], readable: str, timeout_s: float) -> str:
     except subprocess.TimeoutExpired as error:
         raise CliError(f"`{readable}` took longer than {timeout_s:.0f} s") from error
     if done.returncode != 0:
-        raise CliError(f"`{readable}` failed (rc {done.returncode}); output:\n{tail(done.stdout)}")
+        kind = Unreachable if UNREACHABLE in done.stdout else CliError
+        raise kind(f"`{readable}` failed (rc {done.returncode}); output:\n{tail(done.stdout)}")
     return done.stdout
 
 

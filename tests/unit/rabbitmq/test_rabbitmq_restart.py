@@ -56,3 +56,22 @@ def test_a_node_that_an_interrupted_run_has_drained_is_revived(node):
     current = node()
     assert not current.ready()
     assert "rabbitmq-upgrade revive" not in current.done
+
+
+def test_a_command_is_repeated_while_it_cannot_connect(tmp_path, monkeypatch):
+    program = tmp_path / "rabbitmqctl"
+    program.write_text(
+        '#!/bin/sh\n[ "$1" = bad ] && exit 64\n[ -e "$0.$1" ] && exec echo connected\ntouch "$0.$1"\n'
+        "echo \"Error: unable to perform an operation on node 'rabbit@a'.\"\nexit 69\n"
+    )
+    program.chmod(0o755)
+    monkeypatch.setattr(cli, "BINARIES", tmp_path)
+    patient, hasty = (
+        rabbitmq_restart.Restart(SimpleNamespace(params={"unit": "u", "timeout": seconds}))
+        for seconds in (600, 0)
+    )
+    assert patient.command("rabbitmqctl", "first") == "connected\n"
+    with pytest.raises(cli.CliError, match="rc 64"):
+        patient.command("rabbitmqctl", "bad")
+    with pytest.raises(cli.Unreachable, match="rc 69"):
+        hasty.command("rabbitmqctl", "second")
