@@ -332,11 +332,11 @@ tests:
   - name: "journal uploaders fail for a store that runs, and for one that does not"
     interval: 15s
     input_series:
-      - series: 'node_systemd_unit_state{site="msk", host="msk-app1", name="journal-upload-msk@orders.service", state="active"}'
+      - series: 'node_systemd_unit_state{site="msk", host="msk-app1", name="journal-upload-msk.service", state="active"}'
         values: 1x20 0x60
-      - series: 'node_systemd_unit_state{site="spb", host="spb-app1", name="journal-upload-msk@orders.service", state="active"}'
+      - series: 'node_systemd_unit_state{site="spb", host="spb-app1", name="journal-upload-msk.service", state="active"}'
         values: 1x80
-      - series: 'node_systemd_unit_state{site="msk", host="msk-app1", name="journal-upload-spb@orders.service", state="active"}'
+      - series: 'node_systemd_unit_state{site="msk", host="msk-app1", name="journal-upload-spb.service", state="active"}'
         values: 0x80
       - series: 'up{job="victorialogs", site="msk", host="msk-obs1", instance="msk-obs1:1"}'
         values: 1x80
@@ -348,6 +348,22 @@ tests:
         exp_alerts: []
       - alertname: LogsNotDelivered
         eval_time: 14m
+        exp_alerts:
+          - exp_labels: {severity: ticket, store: msk}
+            exp_annotations:
+              description: The store is running, but it refuses logs, or hosts can't connect to it. Logs arrive late.
+              runbook_url: docs/runbooks/LogsNotDelivered.md
+              summary: Hosts can't deliver logs to the store of msk
+  - name: a store refuses the entries of one journal
+    interval: 15s
+    input_series:
+      - series: 'vl_http_errors_total{site="msk", host="msk-obs1", path="/insert/journald/upload"}'
+        values: 0+0.5x60
+      - series: 'vl_http_errors_total{site="spb", host="spb-obs1", path="/insert/journald/upload"}'
+        values: 0 1x60
+    alert_rule_test:
+      - alertname: LogsNotDelivered
+        eval_time: 6m
         exp_alerts:
           - exp_labels: {severity: ticket, store: msk}
             exp_annotations:

@@ -24,3 +24,13 @@ def test_all_entries_are_in_both_stores(lab, present, stored):
             "crashes",
         )
         wait(lambda host=host: LogStore(lab, host).count(stored, seconds=4 * 3600) == 3, 120)
+
+
+def test_one_uploader_for_each_store_continues_at_the_saved_positions(lab, present):
+    units = lab.run(EDGES[0], "systemctl list-units --state=running --plain --no-legend 'journal-upload-*'")
+    assert len(units.stdout.splitlines()) == len(of("obs"))
+    first = (
+        f'{{host="{EDGES[0]}"}} !_NAMESPACE:* | sort by (_time) limit 20 | uniq by (_time, _msg) with hits'
+    )
+    for host in of("obs"):
+        assert min(int(entry["hits"]) for entry in LogStore(lab, host).query(first, 4 * 3600)) == 1

@@ -29,6 +29,18 @@ for number in range(count):
     time.sleep(max(0, began + number / rate - time.monotonic()))
     print(f"{mark} line {number}", flush=True)
 """
+# Messages in journald's own protocol, which has no limit of lines.
+UNUSUAL = r"""import fcntl, os, socket, sys, time
+journal = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+journal.connect("/run/systemd/journal/socket")
+for text in ("two\nlines", "\0 ü", "x" * 3_000_000, "last"):
+    value = f"{sys.argv[1]} {text}".encode()
+    file = os.memfd_create("entry", os.MFD_ALLOW_SEALING)
+    os.write(file, b"MESSAGE\n" + len(value).to_bytes(8, "little") + value + b"\n")
+    fcntl.fcntl(file, fcntl.F_ADD_SEALS, 0b1111)  # all seals
+    socket.send_fds(journal, [b""], [file])
+time.sleep(2)  # journald reads the name of the process
+"""
 
 
 @pytest.fixture(scope="module")
@@ -92,6 +104,17 @@ def test_all_journals_arrive_in_both_stores(lab: Lab, stores: list[LogStore]) ->
     time.sleep(6)
     for store in stores:
         print(f"{store.host}: {wait_stored(store, mark, lines):.0f} s")
+
+
+def test_a_host_has_one_uploader_for_each_store(lab: Lab) -> None:
+    assert lab.run(MSK, ["pgrep", "--count", "--full", "journal_upload.py"]).stdout == "2\n"
+
+
+def test_unusual_entries_arrive_and_stop_no_others(lab: Lab, stores: list[LogStore]) -> None:
+    mark = f"mark{uuid.uuid4().hex}"
+    lab.run(MSK, ["python3", "-c", UNUSUAL, mark], check=True)
+    cut = f"{mark} ".ljust(1024**2 - len("MESSAGE="), "x")
+    wait_stored(stores[0], mark, {f"{mark} two\nlines", f"{mark} \0 ü", cut, f"{mark} last"})
 
 
 def test_a_store_that_is_stopped_gets_the_missing_entries(lab: Lab, stores: list[LogStore]) -> None:

@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""systemd-journal-upload: sends every host's journals to the log stores."""
+"""The journal uploaders: they send every host's journals to the log stores."""
 
 from __future__ import annotations
 

@@ -15,7 +15,6 @@ from ..model.inventory import Host
 PACKAGES = {
     "alertmanager": ("prometheus-alertmanager",),
     "haproxy": ("haproxy",),
-    "journal-upload": ("systemd-journal-remote",),
     "nginx": ("nginx", "libnginx-mod-http-brotli-filter", "libnginx-mod-http-brotli-static", "logrotate"),
     "pgbackrest": ("pgbackrest",),
     "platform-exporter": ("python3-cryptography", "python3-prometheus-client", "python3-psycopg2"),

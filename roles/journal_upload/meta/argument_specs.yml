@@ -3,9 +3,9 @@ argument_specs:
   main:
     short_description: Upload of the journal to the log store of each datacenter
     description:
-      - Runs C(systemd-journal-upload) of Debian for each log store and each journal, as C(journal-upload-SITE@JOURNAL.service). The
-        journals are C(system) and the namespaces of the services.
-      - Each uploader saves the position up to which its store has accepted entries. While the store can't be reached, the uploader
+      - Runs one uploader for each log store, as C(journal-upload-SITE.service). It sends the system's journal and the namespaces of
+        the services in turn.
+      - For each journal, it saves the position up to which the store has accepted entries. While the store can't be reached, the uploader
         restarts again and again, and then continues from that position. No entry is lost that the journal still has.
       - At the first start the uploader sends all entries that the journal has.
     options:

@@ -2,5 +2,5 @@
 - name: Deploy the uploaders
   tandem.platform.files:
     directories:
-      - path: "{{ __journal_upload_script | dirname }}"
+      - path: "{{ __journal_upload_library }}"
     files: "{{ __journal_upload_files }}"

@@ -1,8 +1,8 @@
 ---
 - name: Validate
   ansible.builtin.import_tasks: validate.yml
-- name: Install
-  ansible.builtin.import_tasks: install.yml
+- name: Remove other uploaders
+  ansible.builtin.import_tasks: cleanup.yml
 - name: Configure
   ansible.builtin.import_tasks: configure.yml
 - name: Run

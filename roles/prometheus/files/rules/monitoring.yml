@@ -117,10 +117,12 @@ groups:
           ) or (
             count by (store) (label_replace(
               avg_over_time(node_systemd_unit_state{name=~"journal-upload-.+",state="active"}[5m]) < 0.5,
-              "store", "$1", "name", "journal-upload-(.+)@.+"
+              "store", "$1", "name", "journal-upload-([^@.]+).*"
             ))
             and on (store) label_replace(max by (site) (up{job="victorialogs"}) == 1, "store", "$1", "site", "(.+)")
-          )
+          ) or sum by (store) (label_replace(
+            rate(vl_http_errors_total{path="/insert/journald/upload"}[2m]), "store", "$1", "site", "(.+)"
+          )) > 0
         for: 5m
         labels:
           severity: ticket

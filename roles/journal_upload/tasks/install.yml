@@ -1,4 +1,0 @@
----
-- name: Install systemd-journal-upload
-  tandem.platform.packages:
-    names: [systemd-journal-remote]
