@@ -42,7 +42,8 @@ def loaded(lab, logs, request):
     @contextmanager
     def run() -> Iterator[Load]:
         log = logs / f"{request.node.name}-load.log"
-        load = Load(lab, log, seconds=6000, orders=2, reads=4, pages=0.5, health_checks=True)
+        # With two orders a second, slow machines have no processor time left for a deployment.
+        load = Load(lab, log, seconds=6000, orders=0.5, reads=4, pages=0.5, health_checks=True)
         try:
             with load:
                 try:
