@@ -4,9 +4,11 @@ import json
 import re
 import shutil
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from tests.support.cluster import wait_settled
 from tests.support.hosts import APP_HOSTS
 from tests.support.instances import processes
 from tests.support.load import Load
@@ -80,3 +82,31 @@ def test_deploys_to_the_rest_while_a_host_is_dead(lab, logs):
     run = playbook("site.yml", log=logs / "release-catch-up.log")
     assert run.rc == 0, run.output[-4000:]
     assert set(run.hosts_changed) == {DEAD}, run.changed_tasks()
+
+
+def test_a_host_that_dies_during_a_release_loses_nothing(lab, logs, new_releases):
+    """The same command then completes the release on the other hosts."""
+    override = json.dumps({"services_override": {"products": new_releases["products"]}})
+    command = ("playbooks/deploy.yml", "-e", "service=products", "-e", override)
+    alive = [host for host in APP_HOSTS if host != DEAD]
+    wait_settled(lab)
+    before, dying = running(lab, alive), running(lab, [DEAD])
+    with Load(lab, logs / "release-death-load.log", seconds=900, orders=0.5, reads=2) as load:
+        with ThreadPoolExecutor() as pool:
+            first = pool.submit(playbook, *command, log=logs / "release-death.log")
+            while running(lab, [DEAD]) == dying:
+                assert not first.done(), first.result().output[-4000:]
+                time.sleep(1)
+            lab.kill(DEAD)
+        assert first.result().rc != 0
+        again = playbook(*command, log=logs / "release-death-again.log")
+        assert again.rc == 0, again.output[-4000:]
+        load.stop()
+    print(f"the interrupted run ended after {first.result().seconds:.0f} s; {load.summary()}")
+    restarted = {at for at, pid in running(lab, alive).items() if before[at] != pid}
+    assert restarted == {at for at in before if at[1].startswith("products")}
+    lab.boot(DEAD)
+    wait_settled(lab)
+    assert load.lost_or_doubled() == []
+    original = playbook("site.yml", log=logs / "release-death-after.log")
+    assert original.rc == 0, original.output[-4000:]

@@ -1,4 +1,4 @@
-"""What was changed by hand is repaired by the next site.yml, which names each repair."""
+"""Skipped sections hide no change, neither on a host nor in the inventory. site.yml names each repair."""
 
 import json
 
@@ -12,6 +12,17 @@ pytestmark = pytest.mark.full
 
 FILE, UNIT, SERVICE, VHOST = "/etc/nginx/nginx.conf", "haproxy.service", "orders", "tandem"
 MAY_INSERT = f"select has_table_privilege('{SERVICE}', 'public.orders', 'insert')"
+CHANGES = {
+    "variable": {"services_override": {"products": {"environment": {"CHANGED": "yes"}}}},
+    "route": {"services_override": {"products": {"routes": ["/products/", "/offers/"]}}},
+    "database": {"services_override": {"products": {"database": {"pool": 4}}}},
+    "parameters": {
+        "platform_valkey": {"parameters": {"maxmemory": "100mb"}},
+        "platform_haproxy": {"defaults": ["timeout tunnel 2h"]},
+        "platform_nginx": {"server": ["client_max_body_size 20m"]},
+    },
+    "role": {"base_journal_max": "400M"},
+}
 
 
 def permissions(lab):
@@ -67,3 +78,14 @@ def test_drift_is_repaired(lab, logs):
     again = playbook("site.yml", log=logs / "drift-again.log")
     assert again.rc == 0, again.output[-4000:]
     assert not again.hosts_changed, again.changed_tasks()
+
+
+@pytest.mark.parametrize("kind", CHANGES)
+def test_quick_and_full_runs_find_the_same_changes_of_the_inventory(logs, kind):
+    assert any(not repairs(playbook("site.yml", log=logs / "change-before.log")) for _ in range(2))
+    options = ("--check", "-e", json.dumps(CHANGES[kind]))
+    quick = playbook("site.yml", *options, log=logs / f"change-{kind}-quick.log")
+    full = playbook("site.yml", *options, "-e", "full_run=true", log=logs / f"change-{kind}-full.log")
+    print(f"{kind}: {quick.forks} tasks in {quick.seconds:.0f} s; all {full.forks} in {full.seconds:.0f} s")
+    assert repairs(quick) == repairs(full) != []
+    assert quick.forks < full.forks
