@@ -56,7 +56,6 @@ PLATFORM_PACKAGES = [
     "python3-psycopg2",
     "rabbitmq-server",
     "supervisor",
-    "systemd-journal-remote",
     "valkey-server",
     "valkey-tools",
 ]
