@@ -70,8 +70,9 @@ def test_a_second_deployment_is_refused_until_the_first_one_ends(lab, logs):
         subprocess.Popen(command, cwd=ROOT, stdout=output, stderr=output, stdin=subprocess.DEVNULL) as first,
     ):
         # The play after the one that locks.
-        while first.poll() is None and "deployed alone" not in log.read_text():
+        while first.poll() is None and "no other component needs a change" not in log.read_text():
             time.sleep(0.2)
+        assert first.poll() is None, log.read_text()
         first.send_signal(signal.SIGSTOP)
         try:
             second = playbook("playbooks/deploy.yml", "-e", "service=orders")
