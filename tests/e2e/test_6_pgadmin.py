@@ -2,7 +2,6 @@
 
 import itertools
 import json
-import re
 import shutil
 import subprocess
 import time
@@ -10,6 +9,7 @@ import time
 import pytest
 
 from tests.support.cluster import primary, psql, wait_settled
+from tests.support.code_blocks import code_blocks
 from tests.support.hosts import APP_HOSTS
 from tests.support.playbook import ROOT, playbook
 from tests.support.secrets import SECRETS, generated
@@ -23,12 +23,11 @@ SECONDS = 60
 
 @pytest.fixture(scope="module")
 def pgadmin(tmp_path_factory, logs):
-    """Deploy it with the commands of docs/services.md, and remove it afterwards."""
+    """Deploy it, and remove it afterwards. Some of its dependencies have no wheel."""
     folder = tmp_path_factory.mktemp("apps") / "pgadmin"
     shutil.copytree(APP, folder, ignore=shutil.ignore_patterns("client.py"))
-    page = (ROOT / "docs/services.md").read_text()
-    commands = re.search(r"```sh\n(pip wheel .*?)```", page, re.DOTALL)[1]
-    subprocess.run(["sh", "-ec", commands], cwd=folder, check=True)
+    lock = code_blocks("docs/services.md", "What an app needs")[0].splitlines()[0]
+    subprocess.run(["sh", "-ec", lock], cwd=folder, check=True)
     entry = {
         "app": str(folder),
         "hosts": "app",
