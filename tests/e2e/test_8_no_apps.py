@@ -10,9 +10,10 @@ pytestmark = pytest.mark.full
 
 PAGES = ["/en/shop/", "/ru/shop/", "/en/shop/1", "/products/?size=5", "/products/1"]
 QUICK_SECONDS = 1.0
-# As if the hosts had lost their power: an edge that runs on the same host goes on.
+# As if the hosts had lost their power. An edge on the same host goes on, and needs no port for its load balancer; so
+# the ports of the instances are closed too.
 UNPLUG = """table inet unplugged {
-  chain input { type filter hook input priority 0; tcp dport 7443 drop; }
+  chain input { type filter hook input priority 0; tcp dport { 5000-5069, 7443 } drop; }
 }"""
 
 
