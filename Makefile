@@ -99,7 +99,7 @@ lab-test: setup ## Test the lab itself, on a separate small lab
 	@$(PYTEST) tests/lab -q
 
 .PHONY: molecule
-molecule: setup ## Test the roles on separate hosts; one of them with ROLE=name
+molecule: setup packages ## Test the roles on separate hosts; one of them with ROLE=name
 	@$(PYTEST) tests/roles -v -s $(if $(ROLE),-k 'test_role[$(ROLE)]')
 
 .PHONY: vm-test
