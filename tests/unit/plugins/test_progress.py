@@ -2,6 +2,7 @@
 
 import os
 import pty
+import re
 import subprocess
 import sys
 
@@ -57,7 +58,9 @@ def test_results_errors_and_one_line_per_play(shown):
     assert code == 2
     assert "\nHOST  STATE\nhere  active\n" in f"\n{screen}"
     assert "here: Write a file" in screen and "\n+new" in screen
-    assert "Failed: Run commands\nhere (item=3):\nnon-zero return code\nstderr:\nerror of 3\n" in screen
+    # The sentence is Ansible's, and differs between its versions.
+    failure = r"Failed: Run commands\nhere \(item=3\):\n.*non-zero return code.*\nstderr:\nerror of 3\n"
+    assert re.search(failure, screen), screen
     assert "stdout:\noutput of 3" in screen
     assert "failed   Deploy something" in screen and "Failed on here; changed on here" in screen
     assert "TASK [" not in screen and "Ignore an error" not in screen and "output of 0" not in screen
