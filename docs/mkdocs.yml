@@ -60,6 +60,7 @@ nav:
       - docs/postgres.md
       - docs/stall-guard.md
       - docs/rabbitmq.md
+      - docs/redis.md
       - docs/valkey.md
       - docs/firewall.md
       - docs/ports.md

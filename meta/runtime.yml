@@ -27,6 +27,7 @@ plugin_routing:
     rabbitmq_objects: *usual
     rabbitmq_restart: *usual
     reboot_reasons: *usual
+    redis_status: *usual
     service_cleanup: *usual
     service_command: *usual
     service_migrations: *usual

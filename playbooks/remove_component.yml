@@ -1,5 +1,5 @@
 ---
-# Stops RabbitMQ or Valkey where nothing in the catalog uses it any more, and deletes its data:
+# Stops RabbitMQ, Redis or Valkey where nothing in the catalog uses it any more, and deletes its data:
 #   ansible-playbook tandem.platform.remove_component -e component=rabbitmq
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml

@@ -74,6 +74,10 @@
   import_playbook: plays/valkey.yml
   tags: [valkey]
 
+- name: Deploy Redis
+  import_playbook: plays/redis.yml
+  tags: [redis]
+
 - name: Begin the section haproxy
   import_playbook: plays/sections.yml
   vars: {section: haproxy}

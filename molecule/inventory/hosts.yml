@@ -32,6 +32,9 @@ all:
         valkey:
           hosts:
             m-valkey: {ansible_host: 10.61.0.108, platform_address6: "fd61::108", platform_site: msk}
+        redis:
+          hosts:
+            m-redis: {ansible_host: 10.61.0.160, platform_address6: "fd61::160", platform_site: msk}
         platform_exporter:
           hosts:
             m-exporter: {ansible_host: 10.61.0.120, platform_address6: "fd61::120", platform_site: msk}

@@ -24,6 +24,7 @@
         haproxy_balancer: "{{ platform.views[inventory_hostname].haproxy.balancer }}"
         haproxy_listeners: "{{ platform.views[inventory_hostname].haproxy.listeners }}"
         haproxy_postgres: "{{ platform.views[inventory_hostname].haproxy.postgres }}"
+        haproxy_redis: "{{ platform.views[inventory_hostname].haproxy.redis }}"
         haproxy_metrics: "{{ platform.views[inventory_hostname].haproxy.metrics }}"
         haproxy_timeouts: "{{ platform.timeouts.haproxy }}"
         haproxy_parameters: "{{ platform.views[inventory_hostname].haproxy.parameters }}"

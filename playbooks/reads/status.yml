@@ -16,6 +16,7 @@
         monitor_port: "{{ platform.postgres.monitor.port if platform.postgres.monitor.host == inventory_hostname else 0 }}"
         databases: "{{ dict(databases | zip(databases)) if 'data' in group_names else {} }}"
         broker_node: "{{ broker | first | default('') }}"
+        redis: "{{ inventory_hostname in platform.redis.hosts }}"
         repository: "{{ (platform.backups.repositories.index(inventory_hostname) + 1) if inventory_hostname in platform.backups.repositories else 0 }}"
         fingerprint: "{{ lookup('tandem.platform.secret_archive') if inventory_hostname in platform.backups.repositories else '' }}"
         backup_copy: "{{ platform.views[inventory_hostname].backup_copy is not none }}"

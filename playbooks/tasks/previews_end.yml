@@ -30,6 +30,14 @@
         quiet: true
       run_once: true
 
+    - name: Remove the data of their Redis
+      ansible.builtin.include_role:
+        name: tandem.platform.redis
+        tasks_from: delete
+      vars:
+        names: "{{ previews_ended.names }}"
+      when: inventory_hostname in platform.redis.hosts
+
     - name: Remove their folders, logs and users
       tandem.platform.previews:
         remove: "{{ previews_ended.names }}"

@@ -40,6 +40,11 @@
     postgres_complete: true
   when: inventory_hostname in database_hosts + [platform.postgres.monitor.host]
 
+- name: Wait until Redis is healthy
+  tandem.platform.redis_status:
+    until: synced
+  when: inventory_hostname in platform.redis.hosts
+
 - name: Send requests through the edge
   ansible.builtin.include_tasks: smoke.yml
   vars:

@@ -27,6 +27,11 @@
         postgres_switchover_to: "{{ platform.postgres.nodes | rejectattr('host', 'equalto', inventory_hostname) | map(attribute='name') | first }}"
       when: &redundant_database inventory_hostname in database_hosts and database_hosts | length > 1
 
+    - name: Wait until the primaries of Redis have followed
+      tandem.platform.redis_status:
+        until: replica
+      when: inventory_hostname in platform.redis.hosts and platform.redis.hosts | length > 1
+
     - name: Drain the host
       ansible.builtin.include_tasks: drain.yml
 

@@ -111,6 +111,6 @@ class ActionModule(ActionBase):
         store = secret_lookup(self).store(variables)
         for name in names:
             database = name.replace("-", "_")
-            own = re.compile(rf"services/{name}(-[^/]+)?/.+|postgres/{database}(_owner)?")
+            own = re.compile(rf"services/{name}(-[^/]+)?/.+|postgres/{database}(_owner)?|redis/{name}/.+")
             for secret in filter(own.fullmatch, files_of(store.directory)):
                 store.remove(secret)

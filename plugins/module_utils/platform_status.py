@@ -17,6 +17,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
+from . import redis_status
 from .host import firewall
 from .host.systemd import failed_units, is_booting
 from .postgres import cluster as postgres_cluster
@@ -88,6 +89,8 @@ def components(wanted: Mapping[str, Any]) -> dict[str, Component]:
         found["outboxes"] = lambda: outboxes(wanted["databases"])
     if wanted["broker_node"]:
         found["broker"] = lambda: broker(wanted["broker_node"])
+    if wanted["redis"]:
+        found["redis"] = redis_status.present
     if wanted["repository"]:
         found["backups"] = lambda: backups(wanted["repository"])
     if wanted["fingerprint"]:

@@ -29,6 +29,10 @@ options:
     description: Name of this host's RabbitMQ node; empty without one.
     type: str
     default: ""
+  redis:
+    description: Whether this host has the agent of Redis.
+    type: bool
+    default: false
   repository:
     description: Number of the backup repository on this host; 0 where none is.
     type: int
@@ -74,6 +78,7 @@ def main() -> None:
             "monitor_port": {"type": "int", "default": 0},
             "databases": {"type": "dict", "default": {}},
             "broker_node": {"type": "str", "default": ""},
+            "redis": {"type": "bool", "default": False},
             "repository": {"type": "int", "default": 0},
             "fingerprint": {"type": "str", "default": ""},
             "backup_copy": {"type": "bool", "default": False},

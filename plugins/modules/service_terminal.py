@@ -9,6 +9,7 @@
 from __future__ import annotations
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.tandem.platform.plugins.module_utils.redis_status import ADMIN
 from ansible_collections.tandem.platform.plugins.module_utils.services import command
 from ansible_collections.tandem.platform.plugins.module_utils.services.host import HostError
 
@@ -29,6 +30,10 @@ options:
     type: list
     elements: str
     required: true
+  redis:
+    description: Instead, the command runs C(valkey-cli) for the instance of Redis with this name.
+    type: bool
+    default: false
   file:
     description: A file on the controller, for the words of the command as a JSON list.
     type: path
@@ -54,10 +59,13 @@ def main() -> None:
         argument_spec={
             "name": {"type": "str", "required": True},
             "command": {"type": "list", "elements": "str", "required": True},
+            "redis": {"type": "bool", "default": False},
             "file": {"type": "path", "required": True},
         },
         supports_check_mode=True,
     )
+    if module.params["redis"]:
+        module.exit_json(changed=False, words=[ADMIN, "shell", module.params["name"], *module.params["command"]])
     try:
         words = command.on_terminal(module.params["name"], module.params["command"])
     except (command.CommandError, HostError) as error:

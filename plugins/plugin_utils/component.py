@@ -41,7 +41,13 @@ class Model:
     @cached_property
     def spare_ports(self) -> Mapping[str, int]:
         """The ports of the spare instances, by service."""
-        return spare_ports(self.catalog.services, reserved_ports(self.components))
+        return spare_ports(self.catalog.services, self.component_ports)
+
+    @cached_property
+    def component_ports(self) -> frozenset[int]:
+        """The ports of all components, also those that follow from the catalog."""
+        own = (listener.port for component in self.components for listener in component.own_listeners(self))
+        return frozenset({*reserved_ports(self.components), *own})
 
     def runs(self, component: str, used: bool) -> bool:
         """Return whether an optional component runs: it is used, or was, and may still have data."""
@@ -126,6 +132,11 @@ def nowhere(_host: Host, _model: Model) -> Iterable[dict[str, Any]]:
     return ()
 
 
+def no_listeners(_model: Model) -> Iterable[Listener]:
+    """Return no further listeners."""
+    return ()
+
+
 def no_checks(_model: Model, _report: Report) -> None:
     """Check nothing."""
 
@@ -153,6 +164,8 @@ class Component:
     title: str  # as in "the port of TITLE"
     runs_on: Placement
     listeners: tuple[Listener, ...] = ()
+    # Further ones, which follow from the catalog. `check` has to refuse ports that are taken.
+    own_listeners: Callable[[Model], Iterable[Listener]] = no_listeners
     certificates: tuple[Certificate, ...] = ()
     # Names that services can't have, because units or Unix users of the component have them, besides its own name.
     reserved_names: tuple[str, ...] = ()
@@ -182,7 +195,8 @@ class Component:
         """Return the listeners that the component has on a host."""
         if not self.runs_on(host, model):
             return []
-        return [item for item in self.listeners if item.on is None or item.on(host, model)]
+        listeners = (*self.listeners, *self.own_listeners(model))
+        return [item for item in listeners if item.on is None or item.on(host, model)]
 
 
 def on(*classes: str) -> Placement:

@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-import json
-import subprocess
-import sys
 from collections.abc import Sequence
 from typing import Any
 
@@ -14,9 +11,11 @@ from tandem_cli.copies import copy
 from tandem_cli.grow import grow
 from tandem_cli.new import new
 from tandem_cli.previews import preview
+from tandem_cli.redis import redis
 from tandem_cli.restoring import restore
-from tandem_cli.running import change, execute, playbook_options, run, yes_option
-from tandem_cli.secrets import private_file, secrets
+from tandem_cli.running import change, playbook_options, run, yes_option
+from tandem_cli.secrets import secrets
+from tandem_cli.terminal import connect_terminal
 from tandem_cli.versions import show_versions
 
 A_YEAR = 365 * 24 * 3600
@@ -46,6 +45,7 @@ main.add_command(copy)
 main.add_command(new)
 main.add_command(grow)
 main.add_command(preview)
+main.add_command(redis)
 main.add_command(restore)
 main.add_command(secrets)
 
@@ -117,12 +117,7 @@ def run_command(service: str, command: Sequence[str], terminal: bool, **options:
     variables: dict[str, Any] = {"service": service, "command": words}
     if not terminal:
         run("run", options, plays=False, **variables)
-    with private_file() as file:
-        code = execute("run", options, plays=False, terminal=str(file), **variables)
-        connect = json.loads(file.read_text(encoding="utf-8") or "[]")
-    if code or options["check"]:
-        sys.exit(code)
-    sys.exit(subprocess.run(connect, check=False).returncode)
+    connect_terminal("run", options, **variables)
 
 
 def add_action(verb: str, text: str) -> None:

@@ -15,6 +15,7 @@ from tandem_cli.versions import collection_module
 
 MAINS = ("server.js", "index.js", "app.js")
 DATABASE = re.compile(r'"(pg|postgres|knex|sequelize|typeorm|@prisma/client)"|DATABASE_URL')
+REDIS = re.compile(r'"(bull|bullmq|connect-redis|ioredis|redis)":|REDIS_URL')
 HEALTH = re.compile(r"""\b(?:app|fastify|server)\.get\(\s*["'`](/(?:health[\w/-]*|up))["'`]""")
 # They serve pages while people write them.
 DEVELOPMENT = {"astro", "ng", "parcel", "react-scripts", "vite", "vue-cli-service", "webpack"}
@@ -72,6 +73,8 @@ def process_keys(processes: Processes, text: str, place: Path) -> dict[str, Any]
     if DATABASE.search(text) or processes.release:
         migrate = {"migrate": one_command(processes.release)} if processes.release else {}
         keys["database"] = {"local_port": True, **migrate}
+    if REDIS.search(text):
+        keys["redis"] = True
     return keys | {"environment": {"NODE_ENV": "production", **environment}}
 
 

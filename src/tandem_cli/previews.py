@@ -10,7 +10,7 @@ import click
 from tandem_cli.running import playbook_options, run
 
 # The components that a new service concerns. Metrics and logs need no change.
-TAGS = "certificates,firewall,postgres,rabbitmq,valkey,haproxy,services,nginx,dns"
+TAGS = "certificates,firewall,postgres,rabbitmq,valkey,redis,haproxy,services,nginx,dns"
 
 
 @click.command()

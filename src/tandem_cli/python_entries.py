@@ -25,6 +25,7 @@ HEALTH = re.compile(r"""@app\.(?:get|route)\(\s*["'](/(?:health[\w/-]*|up))["']"
 # How other tools start a project's workers.
 DAEMON = re.compile(r"(?m)^(?:attach-daemon|command) *= *(?:python3? +)?(?:\./)?(manage\.py [^%\n]+)$")
 QUEUES = ("celery", "django-q2", "dramatiq", "huey", "procrastinate", "rq")
+REDIS_CLIENTS = {"arq", "channels-redis", "channels_redis", "django-redis", "django-rq", "rq"}
 CLIENT = re.compile(r"(?m)^\s*(?:import|from) (aiohttp|django\.core\.mail|httpx|pycurl|requests|smtplib)\b")
 PRESTART = ("prestart.sh", "scripts/prestart.sh")
 
@@ -96,6 +97,8 @@ def describe(name: str, path: Path, code: Code) -> tuple[Application, list[str]]
         keys["database"] = {"local_port": True, **({"migrate": migrate} if migrate else {})}
     if re.search(r"\bBROKER_URL\b", code.text):
         keys["broker"] = "own"
+    if found.has_redis or code.packages & REDIS_CLIENTS:
+        keys["redis"] = True
     is_web = bool(servers or processes.web)
     undecided = [
         *open_questions(code, processes),
@@ -170,16 +173,11 @@ def open_questions(code: Code, processes: Processes) -> list[str]:
     ]
     if not found and (queue := next((name for name in QUEUES if name in code.packages), None)):
         found = [f"it uses {queue}: add its worker as an entry with  part_of: {SERVICE}  and its command"]
-    redis = (
-        ["it can use Redis, and the platform has only a cache (docs/valkey.md)"]
-        if "REDIS_URL" in code.text
-        else []
-    )
     clients = [
         f"it uses {name}: if it connects to other servers, add  connects: [internet]"
         for name in CLIENT.findall(code.text)[:1]
     ]
-    return [*(() if processes.others else found), *redis, *clients]
+    return [*(() if processes.others else found), *clients]
 
 
 def drivers(packages: set[str], text: str) -> list[str]:

@@ -18,7 +18,7 @@ STRICT = re.compile(r"env|env\.\w+|config")
 # Variables that the platform or systemd sets.
 PROVIDED = re.compile(
     r"(BROKER|CACHE)_URL|DATABASE_(READ_)?(URL|DSN)|DATABASE_POOL|VALKEY_\w+|BROKER_\w+|HOME|HOST_NAME|INSTANCE|PATH"
-    r"|PLATFORM|PORT|SERVICE_NAME|SITE|USER"
+    r"|PLATFORM|PORT|SERVICE_NAME|SITE|USER|REDIS_(HOST|PASSWORD|PORT|URL)"
 )
 OWN = r"((APP|DJANGO|FLASK)_)?"
 SECRET_KEY = re.compile(rf"{OWN}SECRET_KEY")
@@ -28,6 +28,8 @@ VALUES = {
     rf"{OWN}ALLOWED_HOSTS": PUBLIC_NAME,
     r"(APP|BASE|PUBLIC|SITE)_(ROOT|URL)": f"https://{PUBLIC_NAME}",
 }
+REDIS = re.compile(r"(\w+_)?REDIS(_\w+)?_(?P<part>HOST|PASSWORD|PORT|URI|URL)")
+REDIS_DEFAULT = re.compile(r"redis://[^/]*(?P<database>/\d+)?/?")
 DATABASE = r"(\w+_)?(DB|DATABASE|PG|POSTGRES|POSTGRESQL|SQL)_?"
 DATABASE_PARTS = {
     "host": "HOST|HOSTNAME|SERVER",
@@ -53,6 +55,7 @@ class Environment:
     values: dict[str, str] = field(default_factory=dict)
     secrets: list[str] = field(default_factory=list)
     unknown: list[str] = field(default_factory=list)
+    has_redis: bool = False
 
     def generate(self, variable: str) -> None:
         """Give a variable a generated secret."""
@@ -116,7 +119,10 @@ def environment(trees: Iterable[ast.AST]) -> Environment:
     made = Environment(_database({read.name for read in found}, listed))
     for read in found:
         value = next((value for pattern, value in VALUES.items() if re.fullmatch(pattern, read.name)), None)
-        if GENERATED.fullmatch(read.name) and (
+        if address := _redis(read):
+            made.has_redis = True
+            made.values |= {} if PROVIDED.fullmatch(read.name) else {read.name: address}
+        elif GENERATED.fullmatch(read.name) and (
             SECRET_KEY.fullmatch(read.name) or read.is_required or read.default
         ):
             made.generate(read.name)
@@ -125,6 +131,14 @@ def environment(trees: Iterable[ast.AST]) -> Environment:
     required = {read.name for read in found if read.is_required and not PROVIDED.fullmatch(read.name)}
     made.unknown = sorted(required - made.values.keys())
     return made
+
+
+def _redis(read: Read) -> str:
+    """Return the value of a variable with the address of Redis, or a part of that; an empty text for others."""
+    default, named = REDIS_DEFAULT.fullmatch(str(read.default)), REDIS.fullmatch(read.name)
+    if default:
+        return f"${{REDIS_URL}}{default['database'] or ''}"
+    return f"${{REDIS_{named['part'].replace('URI', 'URL')}}}" if named else ""
 
 
 def _needs(read: Read, value: str) -> bool:

@@ -19,6 +19,7 @@ from ..model.service_links import local_services
 from ..model.service_names import health_host, main_hostname, metrics_socket
 from ..problems import Report
 from .postgres import LOCAL_ADDRESS, LOCAL_PORT, LOCAL_READ_PORT, NODE_PORT, has_local_port
+from .redis import local_ports
 
 BALANCER_PORT = 7443
 ROUTER_ADDRESS, ROUTER_PORT = "127.0.0.1", 8080
@@ -87,6 +88,7 @@ def haproxy_view(host: Host, model: Model) -> dict[str, Any]:
         "balancer": _balancer(host, model) if host.has("app") else None,
         "listeners": _listeners(host, catalog, inventory) if host.has("app") else [],
         "postgres": _postgres(host, model) if host.has("app") and has_local_port(host, model) else None,
+        "redis": local_ports(host, model) if host.has("app") else None,
         "metrics": _metrics(host, catalog, inventory) if host.has("edge", "app") else None,
         "parameters": model.platform.haproxy,
     }

@@ -19,6 +19,8 @@ from ..model.parameters import as_text, check_parameters
 from ..model.pools import check_pools, connection_limit, demand
 from ..model.project_files import absolute
 from ..model.quorum import check_postgres
+from ..model.redis_instances import DATABASE as REDIS
+from ..model.redis_instances import instances
 from ..model.secret_references import reference
 from ..model.service import Service
 from ..model.service_links import local_services
@@ -30,6 +32,7 @@ from ..problems import Report
 MONITOR_PORT, NODE_PORT = 5431, 5432
 # Ports of HAProxy on loopback that lead to the primary, and to the standby.
 LOCAL_ADDRESS, LOCAL_PORT, LOCAL_READ_PORT = "127.0.0.1", 6432, 6433
+REDIS_AGENT = "redis-agent"  # the component in its certificate
 # Parameters that an inventory can't set, and what to do instead.
 MANAGED = {
     "fsync|full_page_writes|synchronous_.*|wal_level|wal_log_hints|data_sync_retry|zero_.*|ignore_.*": "remove it: "
@@ -72,7 +75,8 @@ def postgres_view(model: Model) -> dict[str, Any]:
             for name, service in catalog.services.items()
             if service.database and not service.part_of
         ]
-        + _leases(model),
+        + _leases(model)
+        + _redis(model),
         "parameters": {**as_text(platform.postgres.parameters, "on", "off"), **ARCHIVE_SETTINGS},
         "connections": {"needed": connections.total, "pools": connections.largest()},
         "version": platform.postgres.version,
@@ -131,6 +135,21 @@ def _leases(model: Model) -> list[dict[str, Any]]:
             "members": {lease_role(entry): 2 * len(names) for entry, names in hosts.items()},
         }
     ]
+
+
+def runs_redis(model: Model) -> bool:
+    """Return whether the data hosts have the agent of Redis."""
+    return model.runs("redis", bool(instances(model.catalog)))
+
+
+def _redis(model: Model) -> list[dict[str, Any]]:
+    """Return the database whose rows name the primaries of Redis, if that runs."""
+    agents = [
+        {"component": REDIS_AGENT, "host": host.name, "address": host.address} for host in model.inventory.of("data")
+    ]
+    roles = {"owner": owner_role(REDIS), "runtime": runtime_role(REDIS)}
+    database = {"name": REDIS, **roles, "init": [], "clients": [], "connection_limit": 0, "agents": agents}
+    return [database] if runs_redis(model) else []
 
 
 def lease_view(entry: str, host: Host, model: Model) -> dict[str, Any] | None:

@@ -10,6 +10,7 @@ from typing import Any
 from ..component import Certificate, Component, Listener, Model, Placement
 from ..model.catalog_values import BACKED_UP
 from ..model.inventory import Host
+from ..model.redis_instances import instances
 from ..model.service import Service, backed_up
 from ..model.service_links import local_services
 from .pgbackrest import backups_view
@@ -22,7 +23,8 @@ def folders_of(host: Host, model: Model) -> list[str]:
     services = model.catalog.services.values()
     marked = [service for service in services if backed_up(service)]
     local = [service for service in marked if host.name in model.inventory.groups.get(service.hosts, ())]
-    return sorted({folder for service in local for folder in backed_up(service)})
+    dumps = [instance.backup_folder for instance in instances(model.catalog).values() if host.has("data")]
+    return sorted({*dumps, *(folder for service in local for folder in backed_up(service))})
 
 
 def volumes_view(model: Model) -> dict[str, dict[str, Any]]:
@@ -81,7 +83,7 @@ def restic_view(host: Host, model: Model) -> dict[str, Any]:
 
 
 REPOSITORIES = Placement(
-    "the hosts with backups, if a volume is backed up",
+    "the hosts with backups, if a volume or a Redis is backed up",
     lambda host, model: bool(restic_view(host, model)["clients"]),
 )
 
@@ -89,7 +91,7 @@ COMPONENT = Component(
     name="restic",
     title="restic",
     runs_on=REPOSITORIES,
-    listeners=(Listener("server", 8433, {"services": ("app",)}),),
+    listeners=(Listener("server", 8433, {"services": ("app",), "redis": ("data",)}),),
     certificates=(Certificate("restic", reload=("tandem-volumes-server.service",)),),
     views={"volumes": volumes_view},
     host_views={"restic": restic_view},

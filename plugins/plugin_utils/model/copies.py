@@ -46,6 +46,7 @@ CHANGED = frozenset(
         "isolated",
         "part_of",
         "port",
+        "redis",
         "secrets",
         "volumes",
     }
@@ -224,11 +225,15 @@ def _entry(
 
 
 def _resources(entry: Mapping[str, Any], folder: Callable[[str], str]) -> dict[str, Any]:
-    """Return the database and the volumes; empty ones remain, because a part would have the service's otherwise."""
+    """Return database, Redis and volumes; empty ones remain, because a part would have the service's otherwise."""
     found: dict[str, Any] = {}
     if "database" in entry:
         database = entry["database"]
         found["database"] = database and {key: value for key, value in database.items() if key != "name"}
+    if "redis" in entry:
+        redis = found["redis"] = entry["redis"]
+        if isinstance(redis, Mapping):
+            found["redis"] = {key: value for key, value in redis.items() if key != "port"}
     if "volumes" in entry:
         found["volumes"] = [_volume(str(text), folder) for text in entry["volumes"] or ()]
     return found

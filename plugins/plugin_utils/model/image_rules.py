@@ -35,7 +35,8 @@ OF_PLATFORM = {
     **dict.fromkeys(
         ("postgres", "postgis", "pgvector"), "`database`; the platform runs Postgres with replication"
     ),
-    **dict.fromkeys(("redis", "valkey", "memcached"), "`valkey: true`"),
+    **dict.fromkeys(("redis", "valkey"), "`redis: true`"),
+    "memcached": "`valkey: true`",
     **dict.fromkeys(("nginx", "haproxy", "caddy", "traefik"), "`routes`; for files a static site"),
     **dict.fromkeys(("mysql", "mariadb"), "`database`, which is Postgres; the platform has no MySQL"),
     "rabbitmq": "`broker: own`",

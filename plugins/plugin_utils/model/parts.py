@@ -16,7 +16,7 @@ from .names import RELAY_SUFFIX
 # Keys whose value is the parent's unless the part has its own.
 INHERITED = (
     *("app", "broker", "bucket", "calls", "connects", "entrypoint", "env_file", "hosts", "image", "jit"),
-    *("limits", "logging", "node", "packages", "publishes", "python", "secrets", "valkey", "volumes"),
+    *("limits", "logging", "node", "packages", "publishes", "python", "redis", "secrets", "valkey", "volumes"),
     *("renamed_from", "working_dir", "writable"),
 )
 FROM_PARENT = frozenset({*INHERITED, "database", "environment"})  # the last two are merged
@@ -102,6 +102,7 @@ def relays(entries: Entries, parents: Mapping[str, str]) -> dict[str, dict[str, 
                 "part_of": name,
                 "command": [_console_script(name, entry), "relay"],
                 "database": {"pool": RELAY_POOL},
+                "redis": False,
                 "valkey": False,
                 "calls": [],
             }

@@ -12,6 +12,7 @@ from ..problems import Report
 from .catalog import Catalog
 from .inventory import Inventory
 from .leases import platform_leases
+from .redis_instances import instances
 from .service import Service
 from .settings import MOST_CONNECTIONS, Platform
 from .spares import has_spare
@@ -86,6 +87,7 @@ def demand(catalog: Catalog, inventory: Inventory) -> Demand:
     exporters = exporter_connections(inventory)
     leases = sum(len(hosts) for hosts in platform_leases(catalog, inventory).values())
     leases += exporters if leases else 0
+    agents = len(inventory.of("data")) if instances(catalog) else 0
     reserves = {
         "superuser": (SUPERUSER, f"{SUPERUSER}"),
         "migrations": (MIGRATIONS * databases, f"{MIGRATIONS} x {databases}"),
@@ -93,6 +95,7 @@ def demand(catalog: Catalog, inventory: Inventory) -> Demand:
         "exporters": (exporters * databases, f"{exporters} x {databases}"),
         "checks of local ports": (CHECKS * len(balancers), f"{CHECKS} x {len(balancers)}"),
         "leases": (leases, f"{leases}"),
+        "agents of Redis": (agents, f"{agents}"),
     }
     always = ("superuser", "migrations", "monitoring")
     return Demand(pools, {name: item for name, item in reserves.items() if item[0] or name in always})

@@ -37,6 +37,7 @@ from .events import Consumes, Event
 from .extensions import Extension
 from .image_values import InnerFolder
 from .networks import Connects, Networks
+from .redis import RedisKey
 from .release_values import (
     Build,
     InnerPath,
@@ -386,6 +387,13 @@ class Service(Strict):
         Field(
             description="`own`: a virtual host of its own in RabbitMQ, for Celery, Dramatiq and others; see [Own "
             "virtual host](#own-virtual-host)."
+        ),
+    ] = None
+    redis: Annotated[
+        RedisKey,
+        Field(
+            description="`true`, or a mapping: it and its parts get a [Redis](redis.md) of their own that keeps its "
+            "data, for jobs, sessions and channels."
         ),
     ] = None
     valkey: Annotated[

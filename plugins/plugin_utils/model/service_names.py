@@ -16,15 +16,18 @@ COMMON_NAMES = frozenset({"SERVICE_NAME", "HOST_NAME", "SITE", "PLATFORM"})
 # Programs take it for their public name, so `environment` can replace it. An env file of a developer's machine can't.
 HOST_NAME = "HOST_NAME"
 DATABASE_NAMES = frozenset({"DATABASE_DSN", "DATABASE_READ_DSN", "DATABASE_POOL"})
+REDIS_NAMES = ("REDIS_HOST", "REDIS_PASSWORD", "REDIS_PORT", "REDIS_URL")
 # A service may replace these, if it needs another form.
 REPLACEABLE_NAMES = frozenset(
     {
         *("BROKER_URL", "CACHE_URL", "DATABASE_READ_URL", "DATABASE_URL"),
         *("AWS_ACCESS_KEY_ID", "AWS_CA_BUNDLE", "AWS_DEFAULT_REGION", "AWS_ENDPOINT_URL_S3", "AWS_REGION"),
         *("AWS_SECRET_ACCESS_KEY", "BUCKET_NAME"),
+        *REDIS_NAMES,
     }
 )
 BUCKET_KEY = "bucket_secret_key"
+REDIS_KEY = "redis_password"
 BROKER_NAMES = frozenset(
     {
         *("BROKER_CA", "BROKER_CONNECT_TIMEOUT_S", "BROKER_CONSUMES", "BROKER_HEARTBEAT_S", "BROKER_HOSTS"),
@@ -146,6 +149,7 @@ def credentials(name: str, service: Service) -> set[str]:
         ("broker_password", service.uses_broker),
         ("valkey_password", service.valkey),
         (BUCKET_KEY, service.bucket),
+        (REDIS_KEY, service.redis),
     ):
         if present:
             found.add(credential)
@@ -180,6 +184,7 @@ def replaceable_names(service: Service) -> list[str]:
         "CACHE_URL": service.valkey,
         "DATABASE_READ_URL": service.database and service.database.local_port,
         "DATABASE_URL": service.database,
+        **dict.fromkeys(REDIS_NAMES, service.redis),
     }
     return [name for name, value in present.items() if value]
 

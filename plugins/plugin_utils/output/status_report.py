@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Any
 
-from . import backups, connections
+from . import backups, connections, redis
 
 CERTIFICATE_DAYS = 21
 """Certificates are renewed earlier (30 days), so one that ends sooner has been forgotten."""
@@ -56,6 +56,9 @@ def report(found: Mapping[str, Status], away: Mapping[str, str], platform: Platf
     _outboxes(made, found)
     if platform.has_broker:
         _broker(made, found)
+    for number, (name, copies) in enumerate(redis.by_instance(dict(_told(found, "redis"))).items()):
+        made.say("" if number else "redis", redis.in_short(name, copies))
+        made.problems += redis.problems(name, copies)
     _services(made, found, platform.sites)
     _certificates(made, found, now)
     _backups(made, found)

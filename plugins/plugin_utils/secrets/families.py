@@ -63,6 +63,7 @@ FAMILIES = (
         r"valkey/.+|metrics/valkey_exporter|services/[^/]+/valkey_password",
         "services restart once; each cache restarts empty",
     ),
+    Family("redis", r"redis/.+", "services with a Redis restart once, one instance at a time"),
     Family(
         "rabbitmq",
         r"rabbitmq/tandem|services/[^/]+/broker_password_\d+",

@@ -20,6 +20,7 @@ from ..model.copy_rules import is_isolated
 from ..model.inventory import Host
 from ..model.leases import takes_platform_lease
 from ..model.networks import INTERNET, LOOPBACK, METADATA, PRIVATE, Network, destination, is_metadata, parsed
+from ..model.redis_instances import instances
 from ..model.service import Service
 from ..model.service_links import local_services
 from ..model.service_names import build_user, unix_user
@@ -191,6 +192,9 @@ def _targets(model: Model) -> dict[str, Target]:
             ]
             # A service can't have these names.
             found[component.name] = Target(component.name, keys[component.name], tuple(rules))
+    for service, instance in instances(model.catalog).items():
+        name = f"redis of {service}"
+        found[name] = Target(name, f"part_of: {service}", (Rule(ports=str(instance.port), local=True),))
     local = Rule(ports=f"{LOCAL_PORT}-{LOCAL_READ_PORT}", local=True)
     found["postgres (local port)"] = Target("postgres (local port)", "database: {local_port: true}", (local,))
     return found
@@ -219,6 +223,8 @@ def _allowed(
         yield targets["rabbitmq"]
     if service.valkey:
         yield targets["valkey"]
+    if service.redis:
+        yield targets[f"redis of {model.catalog.service_of(name)}"]
     if service.bucket:
         yield _store(service.bucket, model)
     for text in service.connects:
@@ -269,7 +275,7 @@ def _taken(model: Model) -> list[str]:
     """Return the ports of services and components among the free ones."""
     used = [
         *(service.ports for service in model.catalog.services.values() if service.port is not None),
-        *(listener.ports for component in model.components for listener in component.listeners),
+        model.component_ports,
         model.spare_ports.values(),
     ]
     numbers = sorted({port for ports in used for port in ports if FIRST_FREE_PORT <= port <= LAST_FREE_PORT})

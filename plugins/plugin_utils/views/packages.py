@@ -20,6 +20,7 @@ PACKAGES = {
     "platform-exporter": ("python3-cryptography", "python3-prometheus-client", "python3-psycopg2"),
     "prometheus": ("prometheus", "promtool"),
     "rabbitmq": ("rabbitmq-server",),
+    "redis": ("valkey-server", "valkey-tools"),
     "valkey": ("valkey-server", "valkey-tools"),
 }
 # Valkey speaks the protocol of Redis.

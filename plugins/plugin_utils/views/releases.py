@@ -60,6 +60,7 @@ def _variables(name: str, service: Service, catalog: Catalog, platform: Platform
         **{"SERVICE_NAME": name, "PLATFORM": platform.name, **called_urls(service, catalog)},
         **{"DATABASE_URL": url, "DATABASE_READ_URL": url, "DATABASE_DSN": dsn, "DATABASE_READ_DSN": dsn},
         **{"BROKER_URL": f"amqp://{NOWHERE}/", "CACHE_URL": f"redis://{NOWHERE}/0"},
+        **{"REDIS_URL": f"redis://{NOWHERE}", "REDIS_HOST": "127.0.0.1", "REDIS_PORT": "9"},
         **{"AWS_ENDPOINT_URL_S3": f"https://{NOWHERE}", "BROKER_CONSUMES": "", "BROKER_PUBLISHES": ""},
     }
     of_bucket = [one for one in REPLACEABLE_NAMES if one.startswith(("AWS_", "BUCKET_"))]

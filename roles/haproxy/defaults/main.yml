@@ -4,6 +4,7 @@ haproxy_balancer: null
 haproxy_listeners: []
 haproxy_postgres: null
 haproxy_postgres_wait_s: 3
+haproxy_redis: null
 haproxy_metrics: null
 haproxy_timeouts:
   check_interval_ms: 1000

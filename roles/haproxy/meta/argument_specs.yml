@@ -341,6 +341,28 @@ argument_specs:
         description: How long a new connection waits if there is no primary, or if both nodes seem to be one; then it is closed.
         type: int
         default: 3
+      haproxy_redis:
+        description: Loopback ports that lead to the primaries of Redis, with TLS between the hosts; null disables them.
+        type: dict
+        options:
+          address:
+            description: Loopback address to listen on.
+            type: str
+            required: true
+          secret:
+            description: Name of the password of the health checks in the secret store.
+            type: str
+            required: true
+          instances:
+            description: Each has C(name), and its C(port), here and on the nodes.
+            type: list
+            elements: dict
+            required: true
+          nodes:
+            description: The hosts with copies. Each has C(name), C(address), and the C(certificate_name) that it must present.
+            type: list
+            elements: dict
+            required: true
       haproxy_metrics:
         description: Where Prometheus reads metrics; null disables it.
         type: dict

@@ -10,7 +10,7 @@
       - path: "{{ __haproxy_acme_list | dirname }}"
         when: "{{ __haproxy_requests_certificates }}"
       - path: /opt/tandem/lib
-    files: "{{ __haproxy_gateway_files + __haproxy_script_files + __haproxy_acme_files }}"
+    files: "{{ __haproxy_gateway_files + __haproxy_script_files + __haproxy_acme_files + [__haproxy_redis_file] }}"
 
 - name: Deploy the configuration
   tandem.platform.files:
@@ -41,3 +41,5 @@
     absent:
       - path: "{{ __haproxy_gateway_directory }}"
         when: "{{ haproxy_router is none }}"
+      - path: "{{ __haproxy_redis_map }}"
+        when: "{{ haproxy_redis is none }}"

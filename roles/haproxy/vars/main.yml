@@ -67,6 +67,14 @@ __haproxy_client_map_file:
   mode: "0600"
   secret: true
   notify: [Reload HAProxy]
+__haproxy_redis_map: /etc/haproxy/redis.map
+__haproxy_redis_file:
+  path: "{{ __haproxy_redis_map }}"
+  template: redis.map.j2
+  mode: "0600"
+  secret: true
+  notify: [Reload HAProxy]
+  when: "{{ haproxy_redis is not none }}"
 # Which certificate to use for each name: role nginx requests them, and then replaces this file.
 __haproxy_requests_certificates: "{{ haproxy_acme_account_secret | length > 0 and __haproxy_ingress_services | length > 0 }}"
 __haproxy_acme_list: /var/lib/tandem-acme/haproxy.list

@@ -106,6 +106,11 @@ argument_specs:
           connection_limit:
             description: Maximum number of connections of the runtime role; null for no limit.
             type: int
+          agents:
+            description: Who logs in as the owner by certificate, each with C(component), C(host) and C(address).
+            type: list
+            elements: dict
+            default: []
           members:
             description: Further roles that may connect, with their connection limits. Each reaches only the lease of its entry.
             type: dict

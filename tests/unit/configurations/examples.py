@@ -264,6 +264,8 @@ EXAMPLES = {
     "catalog_values._route": route,
     "catalog_values._health": ["tcp", "/", "/health/live"],
     "catalog_values._relative_or_absolute": ["files/init.sql"],
+    "Redis.memory": ["16M", "2G"],
+    "Redis.port": lambda maker: port(maker) + 20000,
     "Service.bucket": ["uploads", "my-files"],
     "networks._connects": [
         *("internet", "192.0.2.9:443", "10.0.0.0/8", "[2001:db8::9]:443", "fd00::/8", "169.254.169.254:80"),

@@ -60,6 +60,7 @@ RESULTS = {
     "reach": {"excluded": [], "first": ""},
     "sections": {"settled": [], "outdated": {}, "messages": {}},
     "postgres_settled": {"pending_restart": []},
+    "__redis_found": {"paths": []},
     "__journal_upload_found": {"paths": []},
 }
 FACTS = {"distribution": "Debian", "distribution_major_version": "13", "virtualization_tech_guest": []}

@@ -1,0 +1,58 @@
+---
+# Works with the Redis of a service (docs/redis.md). Without `-e confirm=SERVICE`, the last four only say what they would do:
+#   ansible-playbook tandem.platform.redis -e service=shop -e "command='INFO keyspace'"
+#   ansible-playbook tandem.platform.redis -e service=shop -e verb=import -e file=dump.rdb
+#   ansible-playbook tandem.platform.redis -e service=shop -e verb=restore -e 'to="2026-12-31 23:59:59"'
+#   ansible-playbook tandem.platform.redis -e service=shop -e verb=promote -e host=HOST
+#   ansible-playbook tandem.platform.redis -e service=shop -e verb=delete
+# `host` is the one with the primary, unless it is set. `tandem redis` sets `terminal`, as for run.yml.
+- name: Validate the inventory and derive what every host needs
+  import_playbook: validate.yml
+
+- name: Exclude hosts that do not answer
+  import_playbook: plays/reach.yml
+
+- name: Compare the hosts with the secret store
+  import_playbook: plays/compare.yml
+  when: confirm is not defined
+
+- name: Lock the platform for other deployments
+  import_playbook: plays/lock.yml
+  when: confirm is defined
+  vars:
+    lock_what: "changing the Redis of {{ service | default('a service') }}"
+
+- name: Work with Redis
+  hosts: data:!unreachable
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  vars:
+    request:
+      service: "{{ service | default('') }}"
+      verb: "{{ verb | default('shell') }}"
+      host: "{{ host | default('') }}"
+      confirm: "{{ confirm | default('') }}"
+    seen: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'redis_seen'))) }}"
+    plan: "{{ request | tandem.platform.redis_plan(platform.redis, seen) }}"
+  tasks:
+    - name: Get the state of the instances
+      tandem.platform.redis_status:
+      register: redis_seen
+
+    - name: Validate the arguments
+      ansible.builtin.assert:
+        that: not plan.problem
+        fail_msg: "{{ plan.problem }}. Nothing was changed."
+        quiet: true
+      run_once: true
+
+    - name: Show the plan
+      ansible.builtin.debug:
+        msg: "{{ plan.text }}"
+      when: plan.text and confirm is not defined
+      run_once: true
+
+    - name: Work with the instance
+      ansible.builtin.include_tasks: "tasks/redis_{{ 'shell' if request.verb == 'shell' else 'change' }}.yml"
+      when: inventory_hostname in plan.hosts
