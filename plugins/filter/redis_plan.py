@@ -37,7 +37,7 @@ plan: "{{ request | tandem.platform.redis_plan(platform.redis, {'data1': redis_s
 
 RETURN = r"""
 _value:
-  description: C(problem), empty if there is none; the instance's C(name) and C(backup_folder); C(hosts); C(text) for people.
+  description: C(problem), or the instance's C(name) and C(backup_folder), the C(hosts), and a C(text) for people.
   type: dict
 """
 

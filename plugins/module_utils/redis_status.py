@@ -35,7 +35,10 @@ GOALS: dict[str, tuple[Callable[[State], bool], str]] = {
     "served": (is_served, "it has no primary"),
     "synced": (is_synced, "it has no current replica"),
     "primary": (lambda state: state["role"] == "primary", "this host does not have the primary"),
-    "replica": (lambda state: is_synced(state) and state["role"] == "replica", "this host has no current replica"),
+    "replica": (
+        lambda state: is_synced(state) and state["role"] == "replica",
+        "this host has no current replica",
+    ),
 }
 
 

@@ -77,8 +77,12 @@ def main() -> None:
         states = {}
         with suppress(ValueError):
             states = redis_status.present()
-        module.exit_json(changed=False, instances=states, stored=[path.name for path in redis_status.DATA.glob("*")])
-    if not module.check_mode and (problems := redis_status.wait(given["until"], given["names"], given["timeout"])):
+        module.exit_json(
+            changed=False, instances=states, stored=[path.name for path in redis_status.DATA.glob("*")]
+        )
+    if not module.check_mode and (
+        problems := redis_status.wait(given["until"], given["names"], given["timeout"])
+    ):
         message = f"After {given['timeout']} s, {'; '.join(problems)}. Next: docs/runbooks/RedisNoPrimary.md"
         if given["required"]:
             module.fail_json(msg=message)

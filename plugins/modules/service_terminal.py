@@ -65,7 +65,9 @@ def main() -> None:
         supports_check_mode=True,
     )
     if module.params["redis"]:
-        module.exit_json(changed=False, words=[ADMIN, "shell", module.params["name"], *module.params["command"]])
+        module.exit_json(
+            changed=False, words=[ADMIN, "shell", module.params["name"], *module.params["command"]]
+        )
     try:
         words = command.on_terminal(module.params["name"], module.params["command"])
     except (command.CommandError, HostError) as error:

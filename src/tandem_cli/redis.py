@@ -23,7 +23,9 @@ from tandem_cli.terminal import connect_terminal
     help="Replace all keys by those of this dump.rdb.",
 )
 @click.option("--restore", is_flag=True, help="Replace all keys by those of the newest backup.")
-@click.option("--to", metavar="TIME", help='With --restore: the newest one before "2026-12-31 23:59:59", in UTC.')
+@click.option(
+    "--to", metavar="TIME", help='With --restore: the newest one before "2026-12-31 23:59:59", in UTC.'
+)
 @click.option("--promote", is_flag=True, help="Make the copy of --host the primary, even if it is outdated.")
 @click.option("--delete", is_flag=True, help="Delete the data of a Redis that is no longer in the catalog.")
 @click.option("--host", metavar="HOST", help="Whose copy or backups; default: the host with the primary.")
@@ -46,7 +48,13 @@ def redis(service: str, command: Sequence[str], yes: bool, **options: Any) -> No
         run("redis", options, plays=False, service=service, host=host, command=list(map(_text, command)))
     if not verbs:
         connect_terminal("redis", options, service=service, host=host)
-    variables = {"service": service, "verb": verbs[0], "host": host, "to": to, "file": file and _text(str(file))}
+    variables = {
+        "service": service,
+        "verb": verbs[0],
+        "host": host,
+        "to": to,
+        "file": file and _text(str(file)),
+    }
     code = execute("redis", options, plays=False, **variables)
     if code or options["check"]:
         sys.exit(code)

@@ -15,10 +15,23 @@ pytestmark = pytest.mark.full
 APPS = ROOT / "tests/e2e/apps"
 ENTRIES = {
     "queues": {"app": str(APPS / "queues"), "hosts": "app", "command": ["queues", "send"], "redis": True},
-    "queues-rq": {"part_of": "queues", "command": ["rq", "worker"], "environment": {"RQ_REDIS_URL": "${REDIS_URL}"}},
-    "queues-celery": {"part_of": "queues", "command": ["celery", "-A", "queues", "worker", "--concurrency=1"]},
+    "queues-rq": {
+        "part_of": "queues",
+        "command": ["rq", "worker"],
+        "environment": {"RQ_REDIS_URL": "${REDIS_URL}"},
+    },
+    "queues-celery": {
+        "part_of": "queues",
+        "command": ["celery", "-A", "queues", "worker", "--concurrency=1"],
+    },
     "queues-channels": {"part_of": "queues", "command": ["queues", "receive"]},
-    "bull": {"app": str(APPS / "bull"), "hosts": "app", "command": ["node", "index.js"], "jit": True, "redis": True},
+    "bull": {
+        "app": str(APPS / "bull"),
+        "hosts": "app",
+        "command": ["node", "index.js"],
+        "jit": True,
+        "redis": True,
+    },
 }
 KINDS = ("rq", "celery", "channels", "bullmq")
 # Those that the workers of the killed host had taken, and one in transit; Celery takes four in advance.
@@ -26,7 +39,13 @@ MOST_LOST = 6
 
 
 def printed(lab, hosts, verb, since):
-    command = ["journalctl", "--namespace=*", "--output=cat", f"--since=@{since:.0f}", f"--grep=^{verb} [a-z]+-"]
+    command = [
+        "journalctl",
+        "--namespace=*",
+        "--output=cat",
+        f"--since=@{since:.0f}",
+        f"--grep=^{verb} [a-z]+-",
+    ]
     return Counter(word for host in hosts for word in lab.run(host, command).stdout.split() if "-" in word)
 
 
@@ -61,5 +80,7 @@ def test_the_workers_continue_by_themselves(lab, logs):
         redis.deploy({}, logs / "queues-removed.log")
     runs = {kind: [ran[job] for job in sent if job.startswith(kind)] for kind in KINDS}
     for kind, counts in runs.items():
-        print(f"{kind}: {len(counts)} jobs, {counts.count(0)} did not run, {sum(n > 1 for n in counts)} ran twice")
+        print(
+            f"{kind}: {len(counts)} jobs, {counts.count(0)} did not run, {sum(n > 1 for n in counts)} ran twice"
+        )
     assert all(counts and counts.count(0) <= MOST_LOST for counts in runs.values())

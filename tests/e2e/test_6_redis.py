@@ -37,7 +37,9 @@ def processes(lab):
 
 
 def test_it_is_deployed_as_check_mode_says(lab, logs):
-    predicted = playbook("site.yml", "--check", "--diff", *redis.variables(ENTRIES), log=logs / "redis-check.log")
+    predicted = playbook(
+        "site.yml", "--check", "--diff", *redis.variables(ENTRIES), log=logs / "redis-check.log"
+    )
     assert predicted.rc == 0, predicted.output[-4000:]
     assert any("redis : Deploy the configuration" in task for task in predicted.changed_tasks())
     run = redis.deploy(ENTRIES, logs / "redis-added.log")
@@ -63,7 +65,9 @@ def test_the_service_has_an_address_that_takes_a_database_number(lab, host):
 
 def test_a_command_and_a_shell(lab):
     assert "OK" in tandem("redis", NAME, "SET", "text", "{{ 6 * 7 }} $HOME")
-    code, shown = converse(words("redis", NAME), {"> ": "GET text", "$HOME": "quit"}, ROOT, os.environ | {"TERM": "dumb"})
+    code, shown = converse(
+        words("redis", NAME), {"> ": "GET text", "$HOME": "quit"}, ROOT, os.environ | {"TERM": "dumb"}
+    )
     assert code == 0 and "{{ 6 * 7 }} $HOME" in shown
     assert "Next: write jobs" in tandem("redis", "job", "PING", fails=True)
     assert "It has a primary" in tandem("redis", NAME, "--promote", "--host", DATA_HOSTS[0], fails=True)
@@ -104,19 +108,26 @@ def test_a_backup_is_restored(lab):
 def test_the_file_of_another_redis_is_imported(lab, tmp_path):
     file = tmp_path / "dump.rdb"
     with subprocess.Popen(["redis-server", "--port", "0", "--unixsocket", "socket"], cwd=tmp_path) as server:
-        client = "until redis-cli -s socket -n 2 SET state imported; do sleep 0.1; done; redis-cli -s socket SHUTDOWN SAVE"
+        client = "until redis-cli -s socket -n 2 SET state imported; do sleep 0.1; done"
+        client += "; redis-cli -s socket SHUTDOWN SAVE"
         subprocess.run(client, shell=True, cwd=tmp_path, timeout=60, check=True)
         server.wait(60)
     assert "is no dump.rdb" in tandem("redis", NAME, "--import", __file__, "--yes", fails=True)
     assert f"Keys of {NAME}: 1." in tandem("redis", NAME, "--import", file, "--yes")
-    assert [redis.ask(lab, host, "-n", "2", "GET", "state") for host in redis.wait_synced(lab)] == ["imported"] * 2
+    assert [redis.ask(lab, host, "-n", "2", "GET", "state") for host in redis.wait_synced(lab)] == [
+        "imported"
+    ] * 2
 
 
 def test_an_outdated_copy_is_promoted_only_by_hand(lab):
     primary, replica = redis.wait_synced(lab)
     unit = f"tandem-redis@{NAME}"
     lab.run(replica, f"systemctl stop {unit}", check=True)
-    lab.run(primary, f"until {redis.ADMIN} shell {NAME} SET newer 1; do sleep 1; done; systemctl stop {unit}", check=True)
+    lab.run(
+        primary,
+        f"until {redis.ADMIN} shell {NAME} SET newer 1; do sleep 1; done; systemctl stop {unit}",
+        check=True,
+    )
     lab.run(replica, f"systemctl start {unit}; sleep 20", check=True)
     assert "NO PRIMARY" in tandem("status", fails=True)
     tandem("redis", NAME, "--promote", "--host", replica, "--yes")

@@ -59,7 +59,10 @@ def wait_synced(lab: Lab, seconds: float = 120) -> tuple[str, str]:
         leader = primary(lab)
         if all(
             report.get("at", 0) > since
-            and all(is_synced(one) and (one["role"] == "primary") == (host == leader) for one in report["instances"].values())
+            and all(
+                is_synced(one) and (one["role"] == "primary") == (host == leader)
+                for one in report["instances"].values()
+            )
             for host, report in found.items()
         ):
             return leader, next(host for host in DATA_HOSTS if host != leader)
@@ -103,7 +106,9 @@ def writing(lab: Lab) -> Iterator[Writes]:
         for host in DATA_HOSTS:
             command = ["python3", "-c", program, str(PORT), uuid.uuid4().hex[:8]]
             with Path(folder, host).open("w") as output:
-                process = lab.popen(host, command, user="postgres", stdin=subprocess.PIPE, stdout=output, stderr=None)
+                process = lab.popen(
+                    host, command, user="postgres", stdin=subprocess.PIPE, stdout=output, stderr=None
+                )
             print(secret(f"redis/{NAME}/service"), file=process.stdin, flush=True)
             processes.append(process)
         try:

@@ -17,8 +17,9 @@ INTRODUCTION = """# Ports
 
 Every port that the platform's components listen on, and who may connect. The firewall's rules come from the same
 declarations ([firewall.md](firewall.md)). Services can't use these ports, also where a component is not deployed.
-Groups are those of the inventory. SSH is `platform_firewall.ssh_port`. Each [Redis](redis.md) also has a port, from 26000 to 31999 unless
-the catalog sets it: on the data hosts for app and data hosts, and on loopback.
+Groups are those of the inventory. SSH is `platform_firewall.ssh_port`.
+Each [Redis](redis.md) also has a port, from 26000 to 31999 unless the catalog sets it:
+on the data hosts for app and data hosts, and on loopback.
 
 | port | component | for | hosts | clients |
 |---|---|---|---|---|

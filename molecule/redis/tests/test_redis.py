@@ -40,13 +40,16 @@ def written(host):
 
 
 @pytest.mark.parametrize(
-    "command", ["-n 3 SET a 1", "EVAL 'return 1' 0", "PUBLISH a b", "BLPOP empty 0.1", "XADD s '*' a 1", "CLIENT LIST"]
+    "command",
+    ["-n 3 SET a 1", "EVAL 'return 1' 0", "PUBLISH a b", "BLPOP empty 0.1", "XADD s '*' a 1", "CLIENT LIST"],
 )
 def test_ordinary_commands_work(host, command):
     said(host, f"{ADMIN} shell shop {command}")
 
 
-@pytest.mark.parametrize("command", ["CONFIG GET primaryauth", "REPLICAOF NO ONE", "MIGRATE a 1 b 0 1", "SHUTDOWN"])
+@pytest.mark.parametrize(
+    "command", ["CONFIG GET primaryauth", "REPLICAOF NO ONE", "MIGRATE a 1 b 0 1", "SHUTDOWN"]
+)
 def test_commands_of_administrators_are_rejected(host, command):
     assert "NOPERM" in ask(host, command)
 

@@ -145,7 +145,8 @@ def runs_redis(model: Model) -> bool:
 def _redis(model: Model) -> list[dict[str, Any]]:
     """Return the database whose rows name the primaries of Redis, if that runs."""
     agents = [
-        {"component": REDIS_AGENT, "host": host.name, "address": host.address} for host in model.inventory.of("data")
+        {"component": REDIS_AGENT, "host": host.name, "address": host.address}
+        for host in model.inventory.of("data")
     ]
     roles = {"owner": owner_role(REDIS), "runtime": runtime_role(REDIS)}
     database = {"name": REDIS, **roles, "init": [], "clients": [], "connection_limit": 0, "agents": agents}

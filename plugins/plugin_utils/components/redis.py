@@ -28,7 +28,7 @@ from ..problems import Report
 from .postgres import LOCAL_ADDRESS, NODE_PORT, REDIS_AGENT, runs_redis
 
 USER = "tandem-redis"
-CHECK_SECRET = "redis/tandem_check"
+OF_CHECKS = "redis/tandem_check"  # the password of HAProxy, in the secret store
 
 
 def _replica_secret(instance: Instance) -> str:
@@ -76,10 +76,14 @@ def local_ports(host: Host, model: Model) -> dict[str, Any] | None:
         return None
     return {
         "address": LOCAL_ADDRESS,
-        "secret": CHECK_SECRET,
+        "secret": OF_CHECKS,
         "instances": [{"name": instance.name, "port": instance.port} for instance in used],
         "nodes": [
-            {"name": node.name, "address": node.address, "certificate_name": certificate_name("redis", node.name)}
+            {
+                "name": node.name,
+                "address": node.address,
+                "certificate_name": certificate_name("redis", node.name),
+            }
             for node in model.inventory.of("data")
         ],
     }
@@ -103,12 +107,14 @@ def _environment(owner: str, entry: Service, _host: Host, _model: Model) -> dict
 
 def _secrets(owner: str, entry: Service, _model: Model) -> list[dict[str, Any]]:
     instance = instance_of(owner, entry)
-    return [{"name": REDIS_KEY, "path": instance.secret, "kind": "random", "public": False}] if instance else []
+    return (
+        [{"name": REDIS_KEY, "path": instance.secret, "kind": "random", "public": False}] if instance else []
+    )
 
 
 def _passwords(model: Model) -> Iterator[str]:
     if runs_redis(model):
-        yield CHECK_SECRET
+        yield OF_CHECKS
     for instance in instances(model.catalog).values():
         yield from (instance.secret, _replica_secret(instance))
 
@@ -120,7 +126,9 @@ def _check(model: Model, report: Report) -> None:
 COMPONENT = Component(
     name="redis",
     title="Redis",
-    runs_on=Placement("data, if a service uses it", lambda host, model: host.has("data") and runs_redis(model)),
+    runs_on=Placement(
+        "data, if a service uses it", lambda host, model: host.has("data") and runs_redis(model)
+    ),
     own_listeners=_listeners,
     # The agent applies new ones.
     certificates=(Certificate("redis", user=USER), Certificate(REDIS_AGENT, user=USER)),

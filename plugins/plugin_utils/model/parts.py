@@ -16,7 +16,18 @@ from .names import RELAY_SUFFIX
 # Keys whose value is the parent's unless the part has its own.
 INHERITED = (
     *("app", "broker", "bucket", "calls", "connects", "entrypoint", "env_file", "hosts", "image", "jit"),
-    *("limits", "logging", "node", "packages", "publishes", "python", "redis", "secrets", "valkey", "volumes"),
+    *(
+        "limits",
+        "logging",
+        "node",
+        "packages",
+        "publishes",
+        "python",
+        "redis",
+        "secrets",
+        "valkey",
+        "volumes",
+    ),
     *("renamed_from", "working_dir", "writable"),
 )
 FROM_PARENT = frozenset({*INHERITED, "database", "environment"})  # the last two are merged

@@ -31,18 +31,22 @@ class Redis(Strict):
     memory: Annotated[
         Size,
         AfterValidator(_memory),
-        Field(description="For keys and values. Each data host needs up to twice as much while it saves them."),
+        Field(
+            description="For keys and values. Each data host needs up to twice as much while it saves them."
+        ),
     ] = "256M"
     evict: Annotated[
         bool,
         Field(
-            description="When the memory is full, writes are rejected. `true`: the least recently used keys are removed "
-            "instead, also jobs."
+            description="When the memory is full, writes are rejected. `true`: the least recently used keys are "
+            "removed instead, also jobs."
         ),
     ] = False
     fsync: Annotated[
         Literal["always", "everysec"],
-        Field(description="`everysec`: writes don't wait for the disk. A power loss can then cost the last second."),
+        Field(
+            description="`everysec`: writes don't wait for the disk. A power loss can then cost the last second."
+        ),
     ] = "always"
     port: Annotated[
         Annotated[int, Field(ge=LOWEST_PORT, le=HIGHEST_PORT)] | None,

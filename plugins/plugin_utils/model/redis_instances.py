@@ -55,7 +55,7 @@ def instances(catalog: Catalog) -> dict[str, Instance]:
 
 
 def check_redis(catalog: Catalog, reserved: Mapping[int, str], report: Report) -> None:
-    """Refuse different settings for one instance, and ports that are taken. `reserved`: titles of components by port."""
+    """Refuse different settings for one instance, and ports that are taken. `reserved`: components by port."""
     taken = {**reserved, **{port: name for name, entry in catalog.services.items() for port in entry.ports}}
     for service, instance in instances(catalog).items():
         users = {name: entry for name, entry in catalog.processes(service).items() if entry.redis}

@@ -39,13 +39,19 @@ def in_short(name: str, copies: Mapping[str, State]) -> str:
     if not (primary := primary_of(copies)):
         return f"{name}: NO PRIMARY"
     state = copies[primary]
-    replica = "".join(f", replica {host}" for host, one in copies.items() if host != primary and is_synced(one))
-    return f"{name}: primary {primary}{replica}; {state['used_bytes'] >> 20} of {state['max_bytes'] >> 20} MiB"
+    replica = "".join(
+        f", replica {host}" for host, one in copies.items() if host != primary and is_synced(one)
+    )
+    return (
+        f"{name}: primary {primary}{replica}; {state['used_bytes'] >> 20} of {state['max_bytes'] >> 20} MiB"
+    )
 
 
 def problems(name: str, copies: Mapping[str, State]) -> Iterator[str]:
     """Return what is wrong with an instance."""
-    yield from (f"Redis of {name} on {host}: {state['problem']}" for host, state in copies.items() if state["problem"])
+    yield from (
+        f"Redis of {name} on {host}: {state['problem']}" for host, state in copies.items() if state["problem"]
+    )
     if not (primary := primary_of(copies)):
         yield f"Redis of {name}: it has no primary (docs/runbooks/RedisNoPrimary.md)"
         return
@@ -56,7 +62,9 @@ def problems(name: str, copies: Mapping[str, State]) -> Iterator[str]:
         yield f"Redis of {name}: its memory is almost full (docs/runbooks/RedisMemoryAlmostFull.md)"
 
 
-def plan(request: Mapping[str, str], view: Mapping[str, Any], seen: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
+def plan(
+    request: Mapping[str, str], view: Mapping[str, Any], seen: Mapping[str, Mapping[str, Any]]
+) -> dict[str, Any]:
     """Return for playbooks/redis.yml the `problem` of a request, or the instance's `name`, the `hosts` and a `text`.
 
     `view`: `platform.redis`. `seen`: the results of the module redis_status, by host that answers.
@@ -73,10 +81,18 @@ def plan(request: Mapping[str, str], view: Mapping[str, Any], seen: Mapping[str,
     elif verb == "delete":
         problem = _not_deleted(service, view, seen)
     elif service not in view["names"]:
-        known = f"these have one: {listing(view['names'])}" if view["names"] else "add redis: true to its entry"
-        problem = f"{service or 'The service'} has no Redis. Next: {did_you_mean(service, view['names'], known)}"
+        known = (
+            f"these have one: {listing(view['names'])}" if view["names"] else "add redis: true to its entry"
+        )
+        problem = (
+            f"{service or 'The service'} has no Redis. Next: {did_you_mean(service, view['names'], known)}"
+        )
     elif host not in having:
-        problem = f"Name one of these hosts: {listing(having)}" if having else "It is not deployed. Next: tandem deploy"
+        problem = (
+            f"Name one of these hosts: {listing(having)}"
+            if having
+            else "It is not deployed. Next: tandem deploy"
+        )
     else:
         problem = _not_promoted(request["host"], primary) if verb == "promote" else ""
     return {
@@ -95,7 +111,9 @@ def _not_promoted(host: str, primary: str) -> str:
 
 
 def _not_deleted(name: str, view: Mapping[str, Any], seen: Mapping[str, Mapping[str, Any]]) -> str:
-    if name in (*view["names"], *view["names"].values()) or any(name in one["instances"] for one in seen.values()):
+    if name in (*view["names"], *view["names"].values()) or any(
+        name in one["instances"] for one in seen.values()
+    ):
         return f"The Redis of {name} is in use. Next: remove its key redis, and deploy"
     if absent := view["hosts"].keys() - seen.keys():
         return f"{listing(absent)} must answer"

@@ -29,7 +29,9 @@ def test_a_service_and_its_parts_have_one_address(shop):
     # Deployed services have this port.
     assert ports(shop) == {"users": 26009}
     url = f"redis://:${{secret:redis_password}}@127.0.0.1:{ports(shop)['users']}"
-    assert [entry(shop, name)["default_environment"]["REDIS_URL"] for name in ("users", "worker")] == [url] * 2
+    assert [entry(shop, name)["default_environment"]["REDIS_URL"] for name in ("users", "worker")] == [
+        url
+    ] * 2
     assert {"name": "redis/users/service", "kind": "random"} in shop.platform_views["secrets"]
 
 

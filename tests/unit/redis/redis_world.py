@@ -37,7 +37,11 @@ class Copy:
 
     @property
     def takes_writes(self):
-        return self.server.is_primary and not self.paused and (self.server.works_alone or self.other.server.link == "up")
+        return (
+            self.server.is_primary
+            and not self.paused
+            and (self.server.works_alone or self.other.server.link == "up")
+        )
 
     def change(self, **changes):
         self.server = replace(self.server, **changes)
@@ -50,7 +54,9 @@ class Copy:
     def look(self):
         self.reach()
         has_replica = self.server.is_primary and self.other.server.link == "up"
-        return replace(self.server, has_replica=has_replica, running=LONG, silence=LONG * self.world.is_silent(self))
+        return replace(
+            self.server, has_replica=has_replica, running=LONG, silence=LONG * self.world.is_silent(self)
+        )
 
     def note(self, notes):
         self.reach()

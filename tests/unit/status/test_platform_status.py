@@ -13,6 +13,7 @@ NONE = {
     "monitor_port": 0,
     "databases": {},
     "broker_node": "",
+    "redis": False,
     "repository": 0,
     "fingerprint": "",
     "backup_copy": False,

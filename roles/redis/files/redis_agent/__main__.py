@@ -40,7 +40,6 @@ def attempt(name: str, command: Callable[[Instance], str | None]) -> int:
 
 COMMANDS: dict[str, Callable[[Instance, list[str]], str | None]] = {
     "prepare": lambda instance, _: storage.prepare(instance),
-    "shell": commands.shell,
     "load": lambda instance, words: commands.load(instance, Path(words[0]), Settings.read()),
     "promote": lambda instance, _: commands.promote(instance, Settings.read()),
     "delete": lambda instance, _: commands.delete(instance, Settings.read()),
@@ -53,7 +52,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="redis_agent", description=__doc__)
     parser.add_argument("command", choices=["run", "dump", *COMMANDS])
     parser.add_argument("name", nargs="?", help="of the instance; for check: configuration or users")
-    parser.add_argument("words", nargs=argparse.REMAINDER, help="a file, or a command of Valkey")
+    parser.add_argument("words", nargs="*", help="for load and check: a file")
     chosen = parser.parse_args()
     os.umask(0o077)
     if chosen.command == "run":

@@ -69,7 +69,9 @@ class Agent:
         state.update(server, row, notes, local.info)
         local.note(notes)
         action = rules.decide(place, row, notes, server) if seen else Action.NONE
-        if action is not Action.NONE and act(action, place, row, local, partial(self._rows.change, name, row)):
+        if action is not Action.NONE and act(
+            action, place, row, local, partial(self._rows.change, name, row)
+        ):
             print(f"{name} {action.value}")
         # Last: a configuration that Valkey refuses must not prevent a failover.
         local.reload()

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import os
 import shutil
 import time
-from collections.abc import Sequence
 from contextlib import closing, suppress
 from pathlib import Path
 
@@ -20,14 +18,6 @@ DUMP, BASE = "dump.rdb", "appendonly.aof.1.base.rdb"
 BACKUP = "backup"  # the folder that restic backs up
 # So much newer than the row that no change of the other host meanwhile is newer still.
 EPOCHS_AHEAD = 1000
-
-
-def shell(instance: Instance, words: Sequence[str]) -> None:
-    """Become valkey-cli, with the rights of the service."""
-    password = (instance.runtime / "password").read_text(encoding="utf-8")
-    login = ["-s", str(instance.runtime / "socket"), "--user", "shell", "--no-auth-warning"]
-    environment = {**os.environ, "REDISCLI_AUTH": password, "REDISCLI_HISTFILE": "/dev/null"}
-    os.execvpe("valkey-cli", ["valkey-cli", "-e", *login, *words], environment)
 
 
 def dump(instance: Instance) -> str:
@@ -86,9 +76,13 @@ def _convert(source: Path, target: Path, parameters: dict[str, str]) -> int:
     with valkey.trial(*place, "--rdb-version-check", "relaxed") as connection:
         info = connection.info("memory", "keyspace")
         if int(info["used_memory"]) > int(parameters["maxmemory"]):
-            raise ValkeyError(f"the data needs {info['used_memory_human']}. Raise redis.memory, and deploy first")
+            raise ValkeyError(
+                f"the data needs {info['used_memory_human']}. Raise redis.memory, and deploy first"
+            )
         connection.call("SAVE")
-    return sum(int(text.split(",")[0].removeprefix("keys=")) for text in info.values() if text.startswith("keys="))
+    return sum(
+        int(text.split(",")[0].removeprefix("keys=")) for text in info.values() if text.startswith("keys=")
+    )
 
 
 def promote(instance: Instance, settings: Settings) -> None:

@@ -58,7 +58,9 @@ def metrics(states: Mapping[str, State], at: float) -> Iterator[str]:
 def write(states: Mapping[str, State], at: float) -> None:
     """Replace both files. `at`: when the agent began to look, in seconds since 1970. Raises OSError."""
     texts = {
-        "status.json": json.dumps({"at": at, "instances": {name: asdict(one) for name, one in states.items()}}),
+        "status.json": json.dumps(
+            {"at": at, "instances": {name: asdict(one) for name, one in states.items()}}
+        ),
         "redis.prom": "".join(f"{line}\n" for line in metrics(states, at)),
     }
     for name, text in texts.items():

@@ -18,7 +18,9 @@ from .settings import Settings
 # In seconds. A hung server keeps its connections, so each wait ends on this side.
 ANSWER, TCP_HANDSHAKE = 3.0, 0.6
 # No statement_timeout: if it ends the wait for the standby, Postgres reports success.
-OPTIONS = "-c statement_timeout=0 -c lock_timeout=2000 -c synchronous_commit=on -c client_min_messages=warning"
+OPTIONS = (
+    "-c statement_timeout=0 -c lock_timeout=2000 -c synchronous_commit=on -c client_min_messages=warning"
+)
 CREATE = (
     "create table if not exists primaries"
     " (instance text primary key, holder text not null, synced boolean not null, epoch bigint not null)"
@@ -26,7 +28,9 @@ CREATE = (
 READ = """
 select array(select array[instance, holder, synced::text, epoch::text] from primaries),
        exists (select from pg_stat_activity where application_name = %s and state_change > now() - interval '2 s')"""
-INSERT = "insert into primaries (holder, synced, epoch, instance) values (%s, %s, %s, %s) on conflict do nothing"
+INSERT = (
+    "insert into primaries (holder, synced, epoch, instance) values (%s, %s, %s, %s) on conflict do nothing"
+)
 UPDATE = "update primaries set holder = %s, synced = %s, epoch = %s where instance = %s and epoch = %s"
 
 
@@ -118,6 +122,8 @@ def _wait(connection: extensions.connection) -> None:
     """Wait until a connection is ready. Raises psycopg2.OperationalError."""
     end = time.monotonic() + ANSWER
     while (state := connection.poll()) != extensions.POLL_OK:
-        wanted = [[connection.fileno()] * (state == one) for one in (extensions.POLL_READ, extensions.POLL_WRITE)]
+        wanted = [
+            [connection.fileno()] * (state == one) for one in (extensions.POLL_READ, extensions.POLL_WRITE)
+        ]
         if not any(select.select(wanted[0], wanted[1], [], max(0, end - time.monotonic()))):
             raise psycopg2.OperationalError(f"no answer within {ANSWER:g} s")

@@ -63,7 +63,7 @@ class Server:
 
 @dataclass(frozen=True)
 class Place:
-    """`host`: this one. `peer`: the other one, if any. `preferred`: the one with the primary of Postgres, if its agent works."""
+    """This `host`, the other one if any, and the one with the primary of Postgres if its agent works."""
 
     host: str
     peer: str = ""
@@ -97,7 +97,9 @@ def decide(place: Place, row: Row | None, notes: Notes, server: Server) -> Actio
 def _as_replica(place: Place, row: Row, notes: Notes, server: Server) -> Action:
     if server.is_primary or (row.holder == place.peer and server.follows != place.peer):
         return Action.FOLLOW
-    waited = server.silence >= SILENCE and (server.silence < server.running or server.running >= REPLICA_AFTER_RESTART)
+    waited = server.silence >= SILENCE and (
+        server.silence < server.running or server.running >= REPLICA_AFTER_RESTART
+    )
     return Action.LEAD if row.synced and notes.complete and waited else Action.NONE
 
 

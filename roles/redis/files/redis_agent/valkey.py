@@ -78,11 +78,24 @@ def connect(instance: Instance) -> Connection:
 
 @contextmanager
 def trial(*arguments: str) -> Iterator[Connection]:
-    """Run a Valkey without a port, until the block ends. Raises ValkeyError with its last words if it does not start."""
+    """Run a Valkey without a port, until the block ends. Raises ValkeyError with its log if it does not start."""
     with tempfile.TemporaryDirectory() as folder, Path(folder, "log").open("w+") as log:
         path = Path(folder, "socket")
-        own = ("--port", "0", "--tls-port", "0", "--unixsocket", str(path), "--save", "", "--loglevel", "warning")
-        with subprocess.Popen(["valkey-server", *arguments, *own], cwd=folder, stdout=log, stderr=log) as process:
+        own = (
+            "--port",
+            "0",
+            "--tls-port",
+            "0",
+            "--unixsocket",
+            str(path),
+            "--save",
+            "",
+            "--loglevel",
+            "warning",
+        )
+        with subprocess.Popen(
+            ["valkey-server", *arguments, *own], cwd=folder, stdout=log, stderr=log
+        ) as process:
             try:
                 while process.poll() is None and not _has_loaded(path):
                     time.sleep(0.02)
