@@ -19,7 +19,7 @@ from tandem_cli.terminal import connect_terminal
 @click.option(
     "--import",
     "file",
-    type=click.Path(exists=True, dir_okay=False, resolve_path=True, path_type=Path),
+    type=click.Path(dir_okay=False, resolve_path=True, path_type=Path),
     help="Replace all keys by those of this dump.rdb.",
 )
 @click.option("--restore", is_flag=True, help="Replace all keys by those of the newest backup.")
@@ -42,6 +42,8 @@ def redis(service: str, command: Sequence[str], yes: bool, **options: Any) -> No
         raise click.NoSuchOption(command[0])
     if len(verbs) + bool(command) > 1:
         raise click.UsageError("Use only one of COMMAND, --import, --restore, --promote and --delete.")
+    if file and not file.is_file():
+        raise click.UsageError(f"{file} does not exist.")
     if to is not None and verbs != ["restore"]:
         raise click.UsageError("--to is for --restore.")
     if command:

@@ -33,6 +33,7 @@ def test_all_views_of_all_hosts(case):
             "alerts",
             "backups",
             "volumes",
+            "redis",
             "notices",
             "provided_secrets",
         ),

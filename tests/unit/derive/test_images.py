@@ -78,7 +78,7 @@ def test_archives_and_folders_are_found_in_the_project(web, image, source):
         ({"image": "images/wbe.tar"}, "web.image", "write images/web.tar"),
         ({"image": "images"}, "web.image", "name a folder with one"),
         ({"image": "postgres:17"}, "web.image", "`database`"),
-        ({"image": f"docker.io/library/redis@sha256:{'0' * 64}"}, "web.image", "`valkey: true`"),
+        ({"image": f"docker.io/library/redis@sha256:{'0' * 64}"}, "web.image", "`redis: true`"),
     ],
 )
 def test_refused_entries(web, changes, where, fix):
