@@ -159,6 +159,10 @@ bench-web: setup ## Measure on the running lab of LAB=full how fast the shop ans
 bench-broker: setup ## Measure on the running lab how long RabbitMQ is unavailable during each fault (half an hour)
 	@$(VENV)/python -m tests.bench.broker
 
+.PHONY: bench-redis
+bench-redis: setup ## Measure on the running lab what a Redis costs at rest, and its requests per second (four minutes)
+	@$(VENV)/python -m tests.bench.redis
+
 .PHONY: bench-archiving
 bench-archiving: setup ## Measure on the running lab what archiving costs in write latency (four minutes)
 	@$(VENV)/python -m tests.bench.archiving

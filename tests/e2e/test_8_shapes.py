@@ -6,6 +6,7 @@ import time
 
 import pytest
 import yaml
+from ansible_collections.tandem.platform.plugins.module_utils.redis_status import ADMIN
 
 from tandem_cli import inventory
 from tests.support.cluster import psql
@@ -20,7 +21,7 @@ NAME = "shop.example.org"
 HOSTS = of("edge", "app", "data", "witness")
 # The growth is interrupted while the monitor moves, and while RabbitMQ's nodes join.
 PLAYS = ("Deploy pgBackRest", "Install RabbitMQ")
-OPTIONAL = ("tandem-rabbitmq", "tandem-valkey")
+OPTIONAL = {"rabbitmq": "tandem-rabbitmq", "redis": "tandem-redis-agent", "valkey": "tandem-valkey"}
 OUTAGE_SECONDS = 40  # with the profile `normal`, writes pause for at most 25 s
 
 
@@ -57,7 +58,7 @@ def lost(lab, load, address):
 
 @pytest.fixture(scope="module")
 def user(lab, request, tmp_path_factory):
-    """A user who has deployed one host, with RabbitMQ and Valkey."""
+    """A user who has deployed one host, with RabbitMQ, Redis and Valkey."""
     if request.config.getoption("--keep-lab"):
         pytest.skip("it needs new hosts")
     lab.reset(*HOSTS, with_packages=True)
@@ -72,7 +73,7 @@ def user(lab, request, tmp_path_factory):
             *(f"--app={source}/examples/flask", f"--user={env['ssh']['user']}", "--operators=0.0.0.0/0"),
         )
         user.folder /= "shop"
-        use(user, broker="own", valkey=True)
+        use(user, broker="own", redis=True, valkey=True)
         shown = user.tandem("deploy").shown
         assert shown.count("One host: ") == 1 and "platform_backups.s3: is missing" in shown
         yield user
@@ -88,12 +89,24 @@ def earlier(lab, user):
     return time.gmtime(), psql(lab, HOSTS[0], "select count(*) from note", "notes")
 
 
+def test_redis_keeps_its_writes_in_a_power_loss(lab, user):
+    lab.run(HOSTS[0], f"{ADMIN} shell notes -r 500 INCR counter", check=True)
+    lab.power_loss(HOSTS[0])
+    lab.boot(HOSTS[0])
+    lab.run(HOSTS[0], f"until {ADMIN} shell notes SET started 1; do sleep 1; done", timeout=120, check=True)
+    assert user.tandem("redis", "notes", "GET", "counter").shown.split()[-1] == "500"
+    lab.run(HOSTS[0], "systemctl is-system-running --wait", timeout=300)
+
+
 def test_a_second_host(lab, user):
     assert running(lab, "tandem-stall-guard") == []
     with NotesLoad(lab, NAME, user.hosts[:1]) as load:
         user.tandem("grow", "--datacenters=1", f"--hosts={user.hosts[1]}")
     assert lost(lab, load, user.hosts[1]) == load.failed == []
-    assert "every acknowledged write is on two hosts" in user.tandem("status", check=False).shown
+    status = user.tandem("status", check=False).shown
+    assert "every acknowledged write is on two hosts" in status
+    assert re.search(r"notes: primary \S+, replica ", status), status
+    assert lab.run(HOSTS[1], f"{ADMIN} shell notes GET counter").stdout == "500\n"
 
 
 def test_an_interrupted_growth_continues(lab, user, logs):
@@ -123,17 +136,17 @@ def test_shrinking_is_refused(user):
 
 
 def test_unused_components_run_until_they_are_removed(lab, user):
-    use(user, broker=None, valkey=None)
+    use(user, broker=None, redis=None, valkey=None)
     shown = " ".join(user.tandem("deploy").shown.split())
     commands = dict(re.findall(r"(ansible-playbook \S+ -e component=(\w+))", shown))
     assert len(commands) == len(OPTIONAL), shown
     for command, name in commands.items():
         words = ["env", "LC_ALL=C.UTF-8", *command.split()]
         assert f"-e confirm={name}" in user.run(*words, check=False).shown
-        assert running(lab, f"tandem-{name}")
+        assert running(lab, OPTIONAL[name])
         user.run(*words, "-e", f"confirm={name}")
     assert "nothing in the catalog uses it" not in user.tandem("deploy").shown
-    assert [unit for unit in OPTIONAL if running(lab, unit)] == []
+    assert [unit for unit in OPTIONAL.values() if running(lab, unit)] == []
     user.tandem("status")
 
 

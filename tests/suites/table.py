@@ -109,7 +109,7 @@ SUITES = (
     end_to_end("0_servers", "examin addressing sudo firewall packages", Needs.NOTHING),
     end_to_end("0_two_controllers", "secret deploy_lock", Needs.NOTHING),
     end_to_end("8_interrupted", "playbooks/site.yml playbooks/plays/", Needs.NOTHING),
-    end_to_end("8_shapes", "grow shape quorum", Needs.NOTHING),
+    end_to_end("8_shapes", "grow shape quorum redis", Needs.NOTHING),
     end_to_end("2_browser", "nginx assets", paths=("apps/frontend/",)),
     end_to_end("3_dead_letters", "dead_letters rabbitmq"),
     end_to_end("3_faults", "haproxy roles/postgres timeout"),

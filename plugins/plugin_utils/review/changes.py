@@ -120,6 +120,8 @@ def _left_behind(old: Entry, new: Entry, is_renamed: bool) -> list[str]:
         lost.append(f"the data in the database {old['database']}")
     if old.get("secrets") and new["secrets"] and old["secrets"] != new["secrets"]:
         lost.append(f"the secrets of {old['secrets']}")
+    if old.get("redis") and new["redis"] and old["redis"] != new["redis"]:
+        lost.append(f"the data in the Redis of {old['redis']}")
     # A part that gets the user of its service loses nothing that it had.
     if old["user"] != new["user"] and (is_renamed or old.get("renamed_from") != new["renamed_from"]):
         lost += [f"access to the volume {path}" for path in old["volumes"] if path in new["volumes"]]

@@ -61,6 +61,7 @@ def _service(name: str, entry: Mapping[str, Any], view: Mapping[str, Any]) -> di
         "routes": [f"{host}{route}" for host in entry["hostnames"] or [""] for route in entry["routes"]],
         "database": entry["database"]["name"] if entry["database"] and not is_part else None,
         "secrets": (entry["renamed_from"] or name) if has_secrets else None,
+        "redis": (entry["renamed_from"] or name) if entry["redis"] and not is_part else None,
         "volumes": [volume.partition(":")[0] for volume in entry["volumes"] if not volume.endswith(":ro")],
         "user": view.get("user"),
         "queues": bool(entry["consumes"] or entry["broker"]),

@@ -93,6 +93,21 @@ def test_the_variables_that_settings_read(django, settings, variables):
     assert {name: found.get(name) for name in variables} == variables
 
 
+@pytest.mark.parametrize(
+    ("read", "variables"),
+    [
+        ("os.environ['REDIS_URL']", {}),
+        ("os.getenv('CACHE_REDIS_HOST')", {"CACHE_REDIS_HOST": "${REDIS_HOST}"}),
+        ("os.getenv('QUEUE', 'redis://localhost:6379/2')", {"QUEUE": "${REDIS_URL}/2"}),
+    ],
+)
+def test_a_project_that_reads_the_address_of_redis_gets_one(django, read, variables):
+    assert "redis" not in django("").keys
+    found = django(f"ADDRESS = {read}").keys
+    assert found["redis"] is True
+    assert {name: value for name, value in found["environment"].items() if "REDIS" in value} == variables
+
+
 def test_uploads_and_data_get_volumes(django):
     found = django("MEDIA_ROOT = BASE_DIR / 'm'\nMEDIA_URL = '/m/'\nQUEUE = BASE_DIR / 'data' / 'q'").keys
     assert found["volumes"] == [f"/srv/@SERVICE@/{name}:{name}:rw,backup" for name in ("data", "media")]

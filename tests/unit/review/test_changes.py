@@ -94,6 +94,14 @@ def test_a_service_that_keeps_its_data_is_renamed_without_a_question(case):
     assert level == "danger" and "access to the volume /srv/digest" in text and "renamed_from: digest" in text
 
 
+def test_a_renamed_service_would_not_find_its_redis(case):
+    case.services["digest"]["redis"] = True
+    before = deploy(case)
+    rename(case, "digest", "clock")
+    ((level, text),) = found(case, before)
+    assert level == "danger" and "the Redis of digest" in text
+
+
 def test_another_name_of_a_database_needs_a_confirmation(case):
     before = deploy(case)
     case.services["digest"]["database"] = {"name": "other"}
