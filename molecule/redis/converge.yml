@@ -4,14 +4,16 @@
   gather_facts: true
   vars:
     certificates_items:
-      - &certificate
-        name: redis
+      - name: redis
         common_name: "{{ inventory_hostname }}"
         subject_alt_names: ["DNS:{{ inventory_hostname }}", "IP:{{ ansible_host }}"]
         usages: [server, client]
         group: tandem-redis
-      - <<: *certificate
-        name: redis-agent
+      - name: redis-agent
+        common_name: "{{ inventory_hostname }}"
+        subject_alt_names: ["DNS:{{ inventory_hostname }}"]
+        usages: [client]
+        group: tandem-redis
     redis_hosts: "{{ {inventory_hostname: ansible_host} }}"
     redis_postgres: {port: 5432, dbname: postgres, user: postgres}
     redis_instances:

@@ -99,6 +99,8 @@ def describe(name: str, path: Path, code: Code) -> tuple[Application, list[str]]
         keys["broker"] = "own"
     if found.has_redis or code.packages & REDIS_CLIENTS:
         keys["redis"] = True
+        # For the command `rq`.
+        found.values |= {"RQ_REDIS_URL": "${REDIS_URL}"} if "rq" in code.packages else {}
     is_web = bool(servers or processes.web)
     undecided = [
         *open_questions(code, processes),

@@ -32,12 +32,11 @@ __redis_data_folder:
 __redis_backup_folder:
   <<: *private
   path: "{{ __redis_data }}/{[name]}/backup"
-__redis_configuration: &secret
+__redis_secret: &secret {group: "{{ __redis_user }}", mode: "0640", secret: true}
+__redis_configuration:
+  <<: *secret
   path: "{{ __redis_directory }}/{[name]}/valkey.conf"
   template: valkey.conf.j2
-  group: "{{ __redis_user }}"
-  mode: "0640"
-  secret: true
   validate: "{{ __redis_admin }} check configuration %s"
 __redis_users:
   <<: *secret
