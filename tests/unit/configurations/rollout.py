@@ -38,7 +38,7 @@ from ansible.utils.display import Display
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
-from tests.unit.configurations.secrets import issue_certificates, make_releases
+from tests.unit.configurations.secrets import issue_certificates, make_releases, provide
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -290,6 +290,7 @@ class Run:
             interface = {"device": "eth0", "ipv4": {"address": address}}
             self.variables.set_host_facts(name, {**FACTS, "interfaces": ["eth0"], "eth0": interface})
             issue_certificates(self.controller.secrets, name, view["certificates"])
+        provide(self.controller.secrets, result["secrets"])
         # As validate.yml does, for platforms without a host that only votes.
         monitor = result["postgres"]["monitor"]["host"]
         self.inventory._inventory.add_child(self.inventory.add_group("witness"), monitor)

@@ -68,6 +68,14 @@ def issue_certificates(secrets, host, items):
         (folder / f"{item['name']}.key").write_bytes(KEY_TEXT)
 
 
+def provide(secrets, wanted):
+    """Set the secrets of services that users would set."""
+    for secret in wanted:
+        if secret["kind"] == "provided" and not secret["name"].startswith("services/platform_"):
+            (secrets / secret["name"]).parent.mkdir(parents=True, exist_ok=True)
+            (secrets / secret["name"]).write_text(PASSWORD)
+
+
 def shown_secrets(placed, secrets):
     """Return the files of which `--diff` would show a secret. `secrets`: the folder of the secret store."""
     lines = {PASSWORD.encode(), HOOK.encode()}
