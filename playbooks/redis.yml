@@ -53,6 +53,10 @@
       when: plan.text and confirm is not defined
       run_once: true
 
-    - name: Work with the instance
-      ansible.builtin.include_tasks: "tasks/redis_{{ 'shell' if request.verb == 'shell' else 'change' }}.yml"
-      when: inventory_hostname in plan.hosts
+    - name: Connect to the instance
+      ansible.builtin.include_tasks: tasks/redis_shell.yml
+      when: inventory_hostname in plan.hosts and request.verb == 'shell'
+
+    - name: Change the instance
+      ansible.builtin.include_tasks: tasks/redis_change.yml
+      when: inventory_hostname in plan.hosts and request.verb != 'shell'

@@ -23,6 +23,6 @@
     # Only a warning otherwise: the deployment may be what repairs it.
     - name: Wait until Redis works
       tandem.platform.redis_status:
-        until: "{{ 'synced' if redis_hosts | length == ansible_play_hosts | length else 'served' }}"
+        goal: "{{ 'synced' if redis_hosts | length == ansible_play_hosts | length else 'served' }}"
         timeout: 30
         required: false

@@ -42,7 +42,7 @@
 
 - name: Wait until Redis is healthy
   tandem.platform.redis_status:
-    until: synced
+    goal: synced
   when: inventory_hostname in platform.redis.hosts
 
 - name: Send requests through the edge

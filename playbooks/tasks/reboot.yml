@@ -29,7 +29,7 @@
 
     - name: Wait until the primaries of Redis have followed
       tandem.platform.redis_status:
-        until: replica
+        goal: replica
       when: inventory_hostname in platform.redis.hosts and platform.redis.hosts | length > 1
 
     - name: Drain the host

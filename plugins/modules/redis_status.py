@@ -19,7 +19,7 @@ short_description: Get the state of a host's instances of Redis, or wait for one
 description:
   - Only reads what the agent reports. In check mode it does not wait.
 options:
-  until:
+  goal:
     description:
       - Wait until the instances have a primary (C(served)), and a current replica if there are two hosts (C(synced));
         or until this host has their C(primary), or their current C(replica).
@@ -45,19 +45,19 @@ author:
 EXAMPLES = r"""
 - name: Wait until a host may be lost
   tandem.platform.redis_status:
-    until: synced
+    goal: synced
 """
 
 RETURN = r"""
 instances:
   description: The state of each instance by name; empty if the agent does not work.
   type: dict
-  returned: without O(until)
+  returned: without O(goal)
 stored:
   description: The instances with data on this host, also those that are stopped.
   type: list
   elements: str
-  returned: without O(until)
+  returned: without O(goal)
 """
 
 
@@ -65,7 +65,7 @@ def main() -> None:
     """Return the state, or wait."""
     module = AnsibleModule(
         argument_spec={
-            "until": {"type": "str", "choices": list(redis_status.GOALS)},
+            "goal": {"type": "str", "choices": list(redis_status.GOALS)},
             "names": {"type": "list", "elements": "str", "default": []},
             "timeout": {"type": "int", "default": 600},
             "required": {"type": "bool", "default": True},
@@ -73,7 +73,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     given = module.params
-    if not given["until"]:
+    if not given["goal"]:
         states = {}
         with suppress(ValueError):
             states = redis_status.present()
@@ -81,7 +81,7 @@ def main() -> None:
             changed=False, instances=states, stored=[path.name for path in redis_status.DATA.glob("*")]
         )
     if not module.check_mode and (
-        problems := redis_status.wait(given["until"], given["names"], given["timeout"])
+        problems := redis_status.wait(given["goal"], given["names"], given["timeout"])
     ):
         message = f"After {given['timeout']} s, {'; '.join(problems)}. Next: docs/runbooks/RedisNoPrimary.md"
         if given["required"]:

@@ -32,7 +32,7 @@
 - name: Wait until it takes writes
   tandem.platform.redis_status:
     names: "{{ names }}"
-    until: primary
+    goal: primary
 
 - name: Show the result
   ansible.builtin.debug:

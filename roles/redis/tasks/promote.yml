@@ -8,4 +8,4 @@
 - name: Wait until it takes writes
   tandem.platform.redis_status:
     names: "{{ names }}"
-    until: primary
+    goal: primary
