@@ -3,13 +3,15 @@
 import os
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 import pytest
 
 from tests.support import redis
 from tests.support.hosts import APP_HOSTS, DATA_HOSTS, WITNESS
-from tests.support.playbook import INVENTORY, ROOT, playbook
+from tests.support.observers import observers
+from tests.support.playbook import INVENTORY, ROOT, observed, playbook
 from tests.support.redis import ENTRY, NAME, PORT
 from tests.support.secrets import secret
 from tests.support.terminal import converse
@@ -61,6 +63,13 @@ def test_the_service_has_an_address_that_takes_a_database_number(lab, host):
     address = url.replace("//:", "//") + "/1"
     assert lab.run(host, ["valkey-cli", "-u", address, "SET", host, "1"], user=f"svc-{NAME}").stdout == "OK\n"
     assert "NOAUTH" in lab.run(host, f"valkey-cli -p {PORT} PING 2>&1").stdout
+
+
+@pytest.mark.skipif(not observed(), reason="the lab has no metrics")
+def test_prometheus_has_its_state(lab):
+    time.sleep(45)  # three scrapes
+    for observer in observers(lab):
+        assert len(observer("tandem_redis_synced == 1 and on (host) redis_agent:works")) == len(DATA_HOSTS)
 
 
 def test_a_command_and_a_shell(lab):
