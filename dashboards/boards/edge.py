@@ -58,6 +58,7 @@ UP_OR_NOT = Row(
             Query(f"max by (name) (tandem_certificate_refusals{{{S}}})", "{{name}}"),
             width=8,
             height=4,
+            empty="no name is refused, or no public CA is used",
         ),
     ),
 )
