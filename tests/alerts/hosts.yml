@@ -115,6 +115,22 @@ tests:
               description: Nothing on msk-app1 (msk) responds.
               runbook_url: docs/runbooks/HostDown.md
               summary: Host msk-app1 is unreachable
+  - name: "a job that is scraped less often does not delay it"
+    interval: 15s
+    input_series:
+      - series: 'up{job="node", site="msk", host="msk1"}'
+        values: 1 0x10
+      - series: 'up{job="node-units", site="msk", host="msk1"}'
+        values: 1x4 0x6
+    alert_rule_test:
+      - alertname: SiteDown
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: page, site: msk}
+            exp_annotations:
+              description: "Nothing in msk responds. The site is lost, or disconnected from the site that sends this alert."
+              runbook_url: docs/runbooks/SiteDown.md
+              summary: Site msk is unreachable
   - name: "one target of a host is away, and one that runs on demand"
     interval: 15s
     input_series:

@@ -84,9 +84,10 @@ def test_it_is_told(lab, watchers, trouble):
     mailed = f"{arrived[0].received_at - began:.0f} s" if arrived else "nothing"
     print(f"\n{trouble.name} ({place}): fires after {fired:.0f} s, mail after {mailed}, held back: {held}")
     assert len(arrived) == 1, mails(lab, began)
-    assert meanwhile == {expected}
+    true = {expected, *(Notice(other, site(value)) for other in trouble.also)}
+    assert meanwhile == true
     over = wait_over(lab, seeing, expected, ended)
     print(f"{trouble.name} ({place}): over, mail {over:.0f} s after its end")
     wait_calm(lab, seeing)
     if not trouble.stale:
-        assert told(lab, seeing, began) == {expected}, "what follows from it was told when it was over"
+        assert told(lab, seeing, began) == true, "what follows from it was told when it was over"

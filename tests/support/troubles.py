@@ -14,7 +14,7 @@ from lab import Lab
 from tests.support.cluster import primary
 from tests.support.disk import BALLAST
 from tests.support.faults import boot
-from tests.support.hosts import APP_HOSTS, DATA_HOSTS, DATACENTERS, EDGES, alone, site
+from tests.support.hosts import APP_HOSTS, BROKERS, DATA_HOSTS, DATACENTERS, EDGES, alone, site
 from tests.support.secrets import secret
 
 EDGE, BROKER, APP = EDGES[0], DATA_HOSTS[-1], APP_HOSTS[0]
@@ -28,7 +28,7 @@ class Trouble:
 
     begin and end: how it comes and goes, given the lab and its place. place: a host or a site; None is the primary.
     told: the alert's name. label: which of its labels names the place. stale: when it is over, others may be told what
-    a site that was cut off had seen meanwhile (docs/alerts.md).
+    a site that was cut off had seen meanwhile (docs/alerts.md). also: alerts that are true as well on the lab.
     """
 
     name: str
@@ -38,6 +38,7 @@ class Trouble:
     end: Callable[[Lab, str], None]
     label: str = "host"
     stale: bool = False
+    also: tuple[str, ...] = ()
 
     def where(self, lab: Lab) -> str:
         """Where it happens now."""
@@ -113,7 +114,12 @@ TROUBLES = (
         stale=True,
     ),
     Trouble(
-        "a disk at 95 %", "FilesystemAlmostFull", APP, fill, lambda lab, host: run(lab, host, "rm", BALLAST)
+        "a disk at 95 %",
+        "FilesystemAlmostFull",
+        APP,
+        fill,
+        lambda lab, host: run(lab, host, "rm", BALLAST),
+        also=("RabbitmqAlarm",) if APP in BROKERS else (),  # the rest is less than its limit
     ),
     Trouble(
         "a worker stopped",
