@@ -50,7 +50,7 @@
     - name: Show the plan
       ansible.builtin.debug:
         msg: "{{ plan.text }}"
-      when: plan.text and confirm is not defined
+      when: plan.text | length > 0 and confirm is not defined
       run_once: true
 
     - name: Connect to the instance
