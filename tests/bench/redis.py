@@ -19,7 +19,9 @@ from tests.support.secrets import secret
 LOGS = ROOT / ".cache" / "bench"
 UNITS = (f"tandem-redis@{redis.NAME}.service", "tandem-redis-agent.service", "haproxy.service")
 IDLE_SECONDS, ROUNDS = 30, 3
-BENCHMARK = 'read -r password; valkey-benchmark -a "$password" -c 20 -n {requests} -t {command} --csv {target}'
+BENCHMARK = (
+    'read -r password; valkey-benchmark -a "$password" -c 20 -n {requests} -t {command} --csv {target}'
+)
 REQUESTS = {"get": 50000, "set": 20000}
 
 

@@ -101,7 +101,9 @@ def trial(*arguments: str) -> Iterator[Connection]:
                     time.sleep(0.02)
                 if process.poll() is not None:
                     log.seek(0)
-                    raise ValkeyError("".join(line for line in log if "overcommit" not in line)[:1000].strip())
+                    raise ValkeyError(
+                        "".join(line for line in log if "overcommit" not in line)[:1000].strip()
+                    )
                 with closing(Connection(path, timeout=None)) as connection:
                     yield connection
             finally:
