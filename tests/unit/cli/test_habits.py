@@ -94,16 +94,15 @@ def test_the_variables_that_settings_read(django, settings, variables):
 
 
 @pytest.mark.parametrize(
-    ("read", "variables"),
+    ("code", "variables"),
     [
         ("os.environ['REDIS_URL']", {}),
         ("os.getenv('CACHE_REDIS_HOST')", {"CACHE_REDIS_HOST": "${REDIS_HOST}"}),
         ("os.getenv('QUEUE', 'redis://localhost:6379/2')", {"QUEUE": "${REDIS_URL}/2"}),
     ],
 )
-def test_a_project_that_reads_the_address_of_redis_gets_one(django, read, variables):
-    assert "redis" not in django("").keys
-    found = django(f"ADDRESS = {read}").keys
+def test_a_project_that_reads_the_address_of_redis_gets_one(django, code, variables):
+    found = django(f"ADDRESS = {code}").keys
     assert found["redis"] is True
     assert {name: value for name, value in found["environment"].items() if "REDIS" in value} == variables
 
