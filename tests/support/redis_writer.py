@@ -14,7 +14,7 @@ import threading
 import time
 
 PSQL = "/usr/lib/postgresql/17/bin/psql"
-COMMIT = "select pg_logical_emit_message(true, 'test', '')"
+COMMIT = "create temporary table written ()"
 
 
 def say(line: str) -> None:
