@@ -29,7 +29,7 @@ ENTRIES = {
         "app": str(APPS / "bull"),
         "hosts": "app",
         "command": ["node", "index.js"],
-        "jit": True,
+        "node": 20,
         "redis": True,
     },
 }
