@@ -161,7 +161,7 @@ bench-broker: setup ## Measure on the running lab how long RabbitMQ is unavailab
 
 .PHONY: bench-redis
 bench-redis: setup ## Measure on the running lab what a Redis costs at rest, and its requests per second (four minutes)
-	@$(VENV)/python -m tests.bench.redis
+	@PYTHONPATH=collections $(VENV)/python -m tests.bench.redis
 
 .PHONY: bench-archiving
 bench-archiving: setup ## Measure on the running lab what archiving costs in write latency (four minutes)

@@ -16,6 +16,7 @@
     directories: "{{ __restic_directories }}"
     files: "{{ __restic_files }}"
     absent: "{{ __restic_absent }}"
+  register: __restic_placed
 
 - name: Change the keys of the repositories
   ansible.builtin.command:
@@ -32,3 +33,5 @@
 - name: Start and enable the server and the timers
   tandem.platform.units:
     units: "{{ __restic_units | selectattr('enabled') }}"
+    # systemd does not notice that the service of a timer exists again.
+    daemon_reload: "{{ 'always' if __restic_placed is changed else 'auto' }}"
