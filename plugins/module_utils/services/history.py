@@ -9,6 +9,7 @@ names the rejected releases: `site.yml` does not deploy them again. A release th
 from __future__ import annotations
 
 import json
+import os
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -47,7 +48,9 @@ def _write(service: str, deployments: Sequence[Mapping[str, Any]], root: Path) -
     path.parent.mkdir(parents=True, exist_ok=True)
     temporary = path.with_name(".new-history")
     lines = [json.dumps(item, sort_keys=True) for item in deployments[-KEPT:]]
-    temporary.write_text("\n".join([*lines, ""]), encoding="utf-8")
+    with temporary.open("w", encoding="utf-8") as file:
+        print(*lines, sep="\n", file=file, flush=True)
+        os.fsync(file.fileno())
     temporary.replace(path)
 
 
@@ -83,7 +86,10 @@ def last_deployments(root: Path = ROOT) -> dict[str, dict[str, Any]]:
     found = {}
     for path in sorted(root.glob("services/*/history")):
         service = path.parent.name
-        last = read(service, root)[-1]
+        # A power loss could leave the file of an earlier version empty.
+        if not (known := read(service, root)):
+            continue
+        last = known[-1]
         if last["rejected"] and last["release"] in installed(service, root):
             last["description"] = description(service, last["release"], root)
         found[service] = last

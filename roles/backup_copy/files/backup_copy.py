@@ -430,7 +430,9 @@ def write(name: str, content: str) -> None:
     """Replace a state file in one step."""
     STATE.mkdir(mode=0o700, exist_ok=True)
     temporary = STATE / f".{name}"
-    temporary.write_text(content)
+    with temporary.open("w") as file:
+        print(content, end="", file=file, flush=True)
+        os.fsync(file.fileno())
     temporary.replace(STATE / name)
 
 

@@ -8,6 +8,7 @@
 import argparse
 import hashlib
 import json
+import os
 import subprocess
 import time
 from base64 import b64encode
@@ -134,7 +135,9 @@ def check(root: Path, keys: Path, hosts: list[str], keep_days: int, maximum: int
 def write(path: Path, content: str) -> None:
     """Replace a file in one step."""
     temporary = path.with_suffix(".new")
-    temporary.write_text(content)
+    with temporary.open("w") as file:
+        print(content, end="", file=file, flush=True)
+        os.fsync(file.fileno())
     temporary.replace(path)
 
 

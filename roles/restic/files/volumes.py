@@ -101,7 +101,7 @@ def known_folders(state: Path, folders: Sequence[str]) -> dict[str, Any]:
     Earlier versions did not store it. They left the cache of restic, which is new on a new host.
     """
     if state.exists():
-        return dict(json.loads(state.read_text()))
+        return dict(json.loads(state.read_text() or "{}"))  # empty after a power loss
     used = CACHE / "CACHEDIR.TAG"
     upgraded = used.exists() and used.stat().st_mtime < time.time() - 3600
     return {folder: identity(folder) for folder in folders} if upgraded else {}
@@ -142,7 +142,9 @@ def write(path: Path, content: Any) -> None:
     """Replace a state file in one step."""
     path.parent.mkdir(mode=0o700, exist_ok=True)
     temporary = path.with_suffix(".new")
-    temporary.write_text(json.dumps(content))
+    with temporary.open("w") as file:
+        print(json.dumps(content), file=file, flush=True)
+        os.fsync(file.fileno())
     temporary.replace(path)
 
 

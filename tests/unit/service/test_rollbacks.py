@@ -177,3 +177,9 @@ def test_commits_are_those_of_the_folders(tmp_path):
 def test_pipelines_deploy_as_the_person_who_started_them(monkeypatch):
     monkeypatch.setenv("GITHUB_ACTOR", "alice")
     assert deployer.deployer().startswith("alice@")
+
+
+def test_a_history_that_a_power_loss_has_left_empty_does_not_stop_deployments(tmp_path):
+    (tmp_path / "services/shop").mkdir(parents=True)
+    (tmp_path / "services/shop/history").touch()
+    assert history.last_deployments(tmp_path) == {}
