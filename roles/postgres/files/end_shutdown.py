@@ -6,12 +6,14 @@ The last step of a shutdown is to archive the last segments, with up to three at
 takes writes meanwhile during a switchover. So after one attempt, the archiver is told to start no other. That may leave
 a gap in the archive, which ends with the backup that follows each switchover.
 
-Two shutdowns would never end, and the node would not come back as a standby:
+Three shutdowns would never end, and the node would not come back as a standby:
 
 * After a crash, it starts Postgres for its recovery and stops it in smart mode, which waits for all clients, such as
   the metrics exporter. After some seconds, the mode becomes fast, which disconnects them.
 * If a shutdown is requested during the recovery after a crash (seen after a full disk), Postgres 17 does not stop its
   checkpointer, and waits for it. The mode becomes immediate, which is safe: Postgres recovers again at its next start.
+* A session that ends drops its temporary tables. On a primary that is cut off, that commit waits for the standby, and
+  ignores the shutdown. The mode becomes immediate.
 """
 
 import contextlib
@@ -33,6 +35,7 @@ NEEDED_SHARE = 20  # a twentieth of the disk
 # A monitor that hangs must not keep this program from its other task.
 REPORT_TIMEOUT_SECONDS = 4
 CLUSTER_NAME = re.compile("^postgres: .*: (?=checkpointer|archiver)")
+WAITS_FOR_STANDBY = re.compile(r"postgres: .* waiting for [0-9A-F]+/[0-9A-F]+")
 PSQL = "/usr/lib/postgresql/17/bin/psql"
 OPTIONS = ("--no-psqlrc", "--no-password", "--quiet", "--no-align", "--tuples-only", "--set=ON_ERROR_STOP=1")
 REPORT_SQL = "select tandem.report_space(:'node', :free, :needed);"
@@ -73,7 +76,7 @@ def required(seconds: float, titles: Collection[str]) -> signal.Signals | None:
     if seconds < PATIENCE_SECONDS:
         return None
     # While it writes its last checkpoint, its title says so.
-    if list(titles) == ["postgres: checkpointer"]:
+    if list(titles) == ["postgres: checkpointer"] or any(map(WAITS_FOR_STANDBY.fullmatch, titles)):
         return signal.SIGQUIT
     return signal.SIGINT
 

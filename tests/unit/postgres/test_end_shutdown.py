@@ -26,6 +26,7 @@ SPEC.loader.exec_module(end_shutdown)
         (6, ["postgres: checkpointer performing shutdown checkpoint"], signal.SIGINT),
         (6, ["postgres: checkpointer", "postgres: tandem_exporter postgres [local] idle"], signal.SIGINT),
         (6, ["postgres: checkpointer", "postgres: walsender"], signal.SIGINT),
+        (6, ["postgres: checkpointer", "postgres: a a [local] idle waiting for 0/C0ED330"], signal.SIGQUIT),
     ],
 )
 def test_the_signal_follows_from_what_still_runs(seconds, titles, expected):
