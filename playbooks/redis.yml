@@ -14,11 +14,11 @@
 
 - name: Compare the hosts with the secret store
   import_playbook: plays/compare.yml
-  when: confirm is not defined
+  when: confirm | default('') | length == 0
 
 - name: Lock the platform for other deployments
   import_playbook: plays/lock.yml
-  when: confirm is defined
+  when: confirm | default('') | length > 0
   vars:
     lock_what: "changing the Redis of {{ service | default('a service') }}"
 
@@ -50,7 +50,7 @@
     - name: Show the plan
       ansible.builtin.debug:
         msg: "{{ plan.text }}"
-      when: plan.text | length > 0 and confirm is not defined
+      when: plan.text | length > 0 and confirm | default('') | length == 0
       run_once: true
 
     - name: Connect to the instance

@@ -3,7 +3,7 @@
 - name: Find or fetch the backup
   ansible.builtin.include_role:
     name: tandem.platform.restic
-    tasks_from: "{{ 'restore' if confirm is defined else 'plan' }}"
+    tasks_from: "{{ 'restore' if confirm | default('') | length > 0 else 'plan' }}"
     rolespec_validate: false
   vars:
     restic_folder: "{{ plan.backup_folder }}"
@@ -17,4 +17,4 @@
   vars:
     names: ["{{ plan.name }}"]
     upload: "{{ file | mandatory if request.verb == 'import' else '' }}"
-  when: confirm is defined
+  when: confirm | default('') | length > 0
