@@ -13,7 +13,7 @@ from tandem_cli.new import new
 from tandem_cli.previews import preview
 from tandem_cli.redis import redis
 from tandem_cli.restoring import restore
-from tandem_cli.running import change, playbook_options, run, yes_option
+from tandem_cli.running import as_text, change, playbook_options, run, yes_option
 from tandem_cli.secrets import secrets
 from tandem_cli.terminal import connect_terminal
 from tandem_cli.versions import show_versions
@@ -113,7 +113,7 @@ def logs(service: str, follow: bool, lines: int, **options: Any) -> None:
 @playbook_options
 def run_command(service: str, command: Sequence[str], terminal: bool, **options: Any) -> None:
     """Run a COMMAND of SERVICE once, with its environment, secrets and sandbox."""
-    words = [{"__ansible_unsafe": word} for word in command]
+    words = [as_text(word) for word in command]
     variables: dict[str, Any] = {"service": service, "command": words}
     if not terminal:
         run("run", options, plays=False, **variables)

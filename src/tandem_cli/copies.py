@@ -15,7 +15,7 @@ import click
 import yaml
 
 from tandem_cli import catalog
-from tandem_cli.running import execute, playbook_options
+from tandem_cli.running import as_text, execute, playbook_options
 from tandem_cli.syntax import errors, sources
 from tandem_cli.versions import collection_module
 
@@ -311,7 +311,7 @@ def copy(
     path = hook_of(hook, yes)
     if present:
         confirm_replacement(name, present, yes or options["check"])
-    code = execute("copy", options, service=service, copy=name, hook=path and {"__ansible_unsafe": path})
+    code = execute("copy", options, service=service, copy=name, hook=path and as_text(path))
     if not code:
         click.echo(f"{name} has the data of {service}. Next: tandem deploy")
     sys.exit(code)

@@ -7,7 +7,7 @@ from typing import Any
 
 import click
 
-from tandem_cli.running import playbook_options, run
+from tandem_cli.running import as_text, playbook_options, run
 
 # The components that a new service concerns. Metrics and logs need no change.
 TAGS = "certificates,firewall,postgres,rabbitmq,valkey,redis,haproxy,services,nginx,dns"
@@ -65,11 +65,10 @@ def preview(
     run(
         "preview",
         {**options, "tags": TAGS},
-        # Ansible takes other text with braces for templates.
-        branch={"__ansible_unsafe": branch},
+        branch=as_text(branch),
         remove=remove or None,
         service=service,
-        app=app and {"__ansible_unsafe": str(app.absolute())},
+        app=app and as_text(str(app.absolute())),
         trust_branch=trusted or None,
         days=expires,
     )

@@ -9,7 +9,7 @@ from typing import Any
 
 import click
 
-from tandem_cli.running import execute, playbook_options, run
+from tandem_cli.running import as_text, execute, playbook_options, run
 from tandem_cli.terminal import connect_terminal
 
 
@@ -47,7 +47,7 @@ def redis(service: str, command: Sequence[str], yes: bool, **options: Any) -> No
     if to is not None and verbs != ["restore"]:
         raise click.UsageError("--to is for --restore.")
     if command:
-        run("redis", options, plays=False, service=service, host=host, command=list(map(_text, command)))
+        run("redis", options, plays=False, service=service, host=host, command=list(map(as_text, command)))
     if not verbs:
         connect_terminal("redis", options, service=service, host=host)
     variables = {
@@ -55,7 +55,7 @@ def redis(service: str, command: Sequence[str], yes: bool, **options: Any) -> No
         "verb": verbs[0],
         "host": host,
         "to": to,
-        "file": file and _text(str(file)),
+        "file": file and as_text(str(file)),
     }
     code = execute("redis", options, plays=False, **variables)
     if code or options["check"]:
@@ -63,8 +63,3 @@ def redis(service: str, command: Sequence[str], yes: bool, **options: Any) -> No
     if not yes:
         click.confirm("Continue?", abort=True)
     run("redis", options, plays=False, **variables, confirm=service)
-
-
-def _text(word: str) -> dict[str, str]:
-    """Return a text that Ansible does not take for a template."""
-    return {"__ansible_unsafe": word}

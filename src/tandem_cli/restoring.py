@@ -8,7 +8,7 @@ from typing import Any
 
 import click
 
-from tandem_cli.running import execute, playbook_options, run
+from tandem_cli.running import as_text, execute, playbook_options, run
 
 
 @click.command()
@@ -37,8 +37,7 @@ def restore(yes: bool, **given: Any) -> None:
     to, database, tables, volume, host = (given.pop(name) for name in names)
     _check(to, database, tables, volume, host)
     variables = {"to": to, "database": database, "volume": volume, "host": host}
-    # Ansible takes other text with braces for templates.
-    variables["tables"] = [{"__ansible_unsafe": table} for table in tables] or None
+    variables["tables"] = [as_text(table) for table in tables] or None
     playbook = "restore_database" if database else "restore_volume" if volume else "restore"
     plan = "restore_plan" if playbook == "restore" else playbook
     if code := execute(plan, given, plays=False, **variables):

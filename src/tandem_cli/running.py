@@ -60,6 +60,11 @@ def arguments(options: dict[str, Any], variables: dict[str, Any]) -> list[str]:
     return found + [f"--extra-vars={text}" for text in options["extra_vars"]]
 
 
+def as_text(word: str) -> dict[str, str]:
+    """Return a value for a variable that Ansible does not take for a template."""
+    return {"__ansible_unsafe": word}
+
+
 def new_log(playbook: str) -> Path:
     """Create an empty log file that only its user can read, and remove the oldest ones."""
     base = os.environ.get("XDG_STATE_HOME", "")

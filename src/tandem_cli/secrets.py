@@ -13,7 +13,7 @@ from typing import Any, NoReturn
 
 import click
 
-from tandem_cli.running import execute, playbook_options, run, yes_option
+from tandem_cli.running import as_text, execute, playbook_options, run, yes_option
 
 
 @click.group()
@@ -183,8 +183,7 @@ def restore(path: str | None, s3: bool, at: str | None, **options: Any) -> None:
         if s3:
             s3_key.write_text(ask("Secret key of the S3 store", lines), encoding="utf-8")
         source = {"s3_key_file": str(s3_key), "at": at} if s3 else {"path": path}
-        # Ansible takes other text with braces for templates.
-        texts = {name: {"__ansible_unsafe": text} for name, text in source.items() if text}
+        texts = {name: as_text(text) for name, text in source.items() if text}
         sys.exit(execute("restore_secrets", options, plays=False, key_file=str(key), **texts))
 
 

@@ -10,7 +10,7 @@ from typing import Any
 from ..component import Certificate, Component, Listener, Model, Placement
 from ..model.catalog_values import BACKED_UP
 from ..model.inventory import Host
-from ..model.redis_instances import instances
+from ..model.redis_instances import backup_folder, instances
 from ..model.service import Service, backed_up
 from ..model.service_links import local_services
 from .pgbackrest import backups_view
@@ -23,7 +23,9 @@ def folders_of(host: Host, model: Model) -> list[str]:
     services = model.catalog.services.values()
     marked = [service for service in services if backed_up(service)]
     local = [service for service in marked if host.name in model.inventory.groups.get(service.hosts, ())]
-    dumps = [instance.backup_folder for instance in instances(model.catalog).values() if host.has("data")]
+    dumps = [
+        backup_folder(instance.name) for instance in instances(model.catalog).values() if host.has("data")
+    ]
     return sorted({*dumps, *(folder for service in local for folder in backed_up(service))})
 
 

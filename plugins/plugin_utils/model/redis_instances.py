@@ -8,6 +8,7 @@ import zlib
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from ...module_utils.redis_status import DATA
 from ..problems import Report
 from .catalog import Catalog
 from .redis import Redis
@@ -17,7 +18,6 @@ from .service_names import REDIS_KEY
 DATABASE = "tandem_redis"
 # A port follows from the name alone, so that it stays when other services come and go.
 PORTS = range(26000, 32000)
-DATA = "/var/lib/tandem-redis"
 
 
 @dataclass(frozen=True)
@@ -33,10 +33,10 @@ class Instance:
         """The name of the service's password in the secret store."""
         return f"redis/{self.name}/service"
 
-    @property
-    def backup_folder(self) -> str:
-        """Where a data host saves it for the backups."""
-        return f"{DATA}/{self.name}/backup"
+
+def backup_folder(name: str) -> str:
+    """Return where a data host saves an instance for the backups."""
+    return f"{DATA}/{name}/backup"
 
 
 def instance_of(owner: str, entry: Service) -> Instance | None:

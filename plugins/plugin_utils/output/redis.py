@@ -8,11 +8,10 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ...module_utils.redis_status import State, is_synced
-from ..model.redis_instances import DATA
+from ..model.redis_instances import backup_folder
 from ..problems import did_you_mean, listing
 
 ALMOST_FULL = 0.8  # as in the alert RedisMemoryAlmostFull
-VERBS = ("shell", "import", "restore", "promote", "delete")
 REPLACES = "All keys in the Redis of {service} are replaced, on {host}. Its clients are disconnected for some seconds."
 PLANS = {
     "shell": "",
@@ -74,8 +73,8 @@ def plan(
     primary = primary_of(by_instance({host: one["instances"] for host, one in seen.items()}).get(name, {}))
     having = [host for host, one in seen.items() if name in one["stored"]]
     host = request["host"] or primary or next(iter(having), "")
-    if verb not in VERBS:
-        problem = f"There is no verb {verb}. Write one of {listing(VERBS)}"
+    if verb not in PLANS:
+        problem = f"There is no verb {verb}. Write one of {listing(PLANS)}"
     elif request["confirm"] not in ("", service):
         problem = f"To confirm it, write -e confirm={service}"
     elif verb == "delete":
@@ -100,7 +99,7 @@ def plan(
         "name": name,
         "hosts": list(seen) if verb == "delete" else [host],
         "text": PLANS.get(verb, "").format(service=service, host=host),
-        "backup_folder": f"{DATA}/{name}/backup",
+        "backup_folder": backup_folder(name),
     }
 
 

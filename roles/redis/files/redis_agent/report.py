@@ -17,13 +17,12 @@ class State:
     """An instance on this host.
 
     `copies`: the number of data hosts. `role`: `primary` takes writes, `replica` gets them, `waiting` does neither.
-    `holder`, `synced`: of its row. `complete`: of its notes.
+    `synced`: of its row. `complete`: of its notes.
     """
 
     copies: int
     problem: str
     role: str = "down"
-    holder: str = ""
     synced: bool = False
     complete: bool = False
     used_bytes: int = 0
@@ -37,7 +36,7 @@ class State:
         else:
             self.role = "replica" if server.link == "up" else "waiting"
         if row and row.epoch >= notes.epoch:
-            self.holder, self.synced = row.holder, row.synced
+            self.synced = row.synced
         self.complete = notes.complete
         self.used_bytes = int(info["used_memory"]) - int(info["mem_not_counted_for_evict"])
         self.max_bytes, self.evicts = int(info["maxmemory"]), info["maxmemory_policy"] != "noeviction"
