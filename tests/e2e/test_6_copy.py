@@ -29,13 +29,13 @@ CATALOG = "group_vars/all/services.yml"
 class Controller:
     """A folder with the inventory, its secrets and a checkout of the application."""
 
-    def __init__(self, folder: Path, repository: Path):
+    def __init__(self, folder: Path, repository: Path, **keys):
         self.folder = folder
         shutil.copytree(INVENTORY, folder / "inventory", ignore=shutil.ignore_patterns(".secrets"))
         shutil.copytree(f"{INVENTORY}/.secrets", folder / "secrets")
         subprocess.run(["git", "clone", "-q", repository, folder / "notes"], check=True)
         entry = yaml.safe_load((ROOT / "examples/flask/services.yml").read_text())["services"]["notes"]
-        entry |= {"app": str(folder / "notes"), "port": 6200, "hostnames": [NAME], "instances": 1}
+        entry |= {"app": str(folder / "notes"), "port": 6200, "hostnames": [NAME], "instances": 1} | keys
         file = folder / "inventory" / CATALOG
         file.write_text(catalog.add(file.read_text(), f"notes: {json.dumps(entry)}\n"))
         variables = {

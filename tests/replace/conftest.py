@@ -16,8 +16,10 @@ from tests.support.cluster import undo_faults, wait_settled
 from tests.support.hosts import of
 from tests.support.load import Load
 from tests.support.playbook import playbook
+from tests.support.s3_store import on_world
 
 ALL = of("edge", "app", "data", "obs", "witness")
+S3_PORT = 9000
 
 
 @pytest.fixture(scope="session", autouse=True)
@@ -77,6 +79,13 @@ def play(logs, request):
         return done
 
     return run
+
+
+@pytest.fixture
+def store(lab, tmp_path):
+    """Run an S3 store on `world`; return its address and the file with its CA."""
+    with on_world(lab, tmp_path, S3_PORT) as found:
+        yield found
 
 
 @pytest.fixture

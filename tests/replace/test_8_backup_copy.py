@@ -10,12 +10,10 @@ from tests.replace.conftest import ALL
 from tests.replace.test_6_all_nodes import ARCHIVED, restore, restore_secrets
 from tests.support.hosts import DATA_HOSTS, WITNESS
 from tests.support.load import Load
-from tests.support.s3_store import on_world
 
 pytestmark = pytest.mark.full
 
 HOLDERS = (WITNESS, DATA_HOSTS[-1])
-PORT = 9000
 DELETE_ALL = """
 import json, sys
 sys.path.insert(0, "/usr/lib/tandem")
@@ -25,14 +23,8 @@ backup_copy.place(store, "", {})
 """
 
 
-@pytest.fixture
-def store(lab, tmp_path):
-    """Run an S3 store on `world`; return its address and the file with its CA."""
-    with on_world(lab, tmp_path, PORT) as found:
-        yield found
-
-
-def test_everything_is_restored_from_old_versions(lab, play, logs, tmp_path, store):
+def copy_to(store, play, tmp_path):
+    """Set the key of a store, and return the variables with which the backups are copied to it."""
     endpoint, ca = store
     settings = {"endpoint": endpoint, "bucket": "copies", "access_key_id": s3.KEY_ID, "ca": str(ca)}
     variables = json.dumps({"platform_backups": {"s3": settings}})
@@ -40,6 +32,11 @@ def test_everything_is_restored_from_old_versions(lab, play, logs, tmp_path, sto
     value.write_text(s3.SIGNING_KEY)
     secret = {"step": "set", "service": "platform_backups", "secret": "s3_secret_key", "file": str(value)}
     play("playbooks/secrets.yml", variables, json.dumps(secret))
+    return variables
+
+
+def test_everything_is_restored_from_old_versions(lab, play, logs, tmp_path, store):
+    variables = copy_to(store, play, tmp_path)
     play("site.yml", variables)
     assert play("site.yml", variables).hosts_changed == {}
     lab.run(WITNESS, "systemctl start tandem-backup", timeout=300).check_returncode()

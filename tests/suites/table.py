@@ -129,6 +129,7 @@ SUITES = (
     end_to_end("6_programs", "programs celery npm"),
     end_to_end("6_queues", "redis", paths=("tests/e2e/apps/queues/", "tests/e2e/apps/bull/")),
     end_to_end("6_redis", "redis", paths=("tests/support/redis",)),
+    end_to_end("6_redis_copies", "model/redis model/copies previews_end roles/redis/tasks/"),
     end_to_end("6_secrets", "service_secret service_credentials"),
     end_to_end("6_sites", "sites static_"),
     end_to_end("6_weather", "haproxy", paths=("apps/weather",)),
@@ -149,6 +150,10 @@ SUITES = (
         ("timeout", "postgres", "rabbitmq", "redis", "haproxy"),
         Needs.OBSERVED,
     ),
-    target("replace", "postgres pgbackrest backup_copy restore remove_host replace_ updates", Needs.OBSERVED),
+    target(
+        "replace",
+        "postgres redis pgbackrest backup_copy restore remove_host replace_ updates",
+        Needs.OBSERVED,
+    ),
     target("entry", "dns vip", Needs.FULL),
 )
