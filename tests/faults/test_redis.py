@@ -35,6 +35,14 @@ def behind(then):
     return begin
 
 
+def fill_memory(lab, primary, _):
+    """For four seconds, writes are rejected; nothing is evicted."""
+    redis.ask(lab, primary, "SETRANGE", "large", "40000000", "x")
+    time.sleep(4)
+    reply = redis.ask(lab, primary, "SET", "more", "1")
+    assert redis.ask(lab, primary, "DEL", "large") == "1" and "OOM" in reply
+
+
 def lose_both(lab, primary, replica):
     lab.power_loss(replica)
     lab.power_loss(primary)
@@ -66,6 +74,7 @@ FAULTS = {
     "switchover-behind": Fault(behind(switch_over), gap=6, hold=8),
     "power-loss-behind": Fault(behind(lambda lab, p, r: lab.power_loss(p)), None),
     "power-loss-both": Fault(lose_both, None, hold=0),
+    "full-memory": Fault(fill_memory, gap=7, hold=2),
     "full-disk-primary": Fault(lambda lab, p, r: lab.run(p, FILL_DISK, check=True), gap=15, hold=30),
 }
 
