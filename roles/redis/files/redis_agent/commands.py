@@ -18,6 +18,7 @@ DUMP, BASE = "dump.rdb", "appendonly.aof.1.base.rdb"
 BACKUP = "backup"  # the folder that restic backs up
 # So much newer than the row that no change of the other host meanwhile is newer still.
 EPOCHS_AHEAD = 1000
+RESTART_SECONDS = 120
 
 
 def dump(instance: Instance) -> str:
@@ -60,7 +61,12 @@ def load(instance: Instance, file: Path, settings: Settings) -> str:
     # systemd starts it again, also if it has failed before.
     with suppress(OSError), closing(valkey.connect(instance)) as connection:
         connection.call("SHUTDOWN", "NOSAVE", "NOW", "FORCE")
+    end = time.monotonic() + RESTART_SECONDS
     while (instance.data / storage.NEXT).exists():
+        if time.monotonic() > end:
+            raise ValkeyError(
+                f"it gets the data at its next start, but does not start; see journalctl -u tandem-redis@{instance.name}"
+            )
         time.sleep(0.1)
     return f"Keys of {instance.name}: {keys}. Its former data is in {max(instance.data.glob('former-*'), default='')}"
 

@@ -89,7 +89,8 @@ def decide(place: Place, row: Row | None, notes: Notes, server: Server) -> Actio
     if row.holder != place.host:
         return _as_replica(place, row, notes, server)
     if not server.is_primary:
-        waited = not row.synced or server.running >= AFTER_RESTART
+        # After a restart it follows nobody. If it follows the other host, that has handed over.
+        waited = not row.synced or bool(server.follows) or server.running >= AFTER_RESTART
         return Action.LEAD if notes.complete and waited else Action.NONE
     return _as_primary(place, row, server)
 
