@@ -78,3 +78,9 @@ def test_an_operator_can_promote_an_outdated_copy():
     second.step()
     first.step()
     assert second.takes_writes and not first.takes_writes
+
+
+@pytest.mark.parametrize(("follows", "action"), [("", Action.NONE), ("b", Action.LEAD)])
+def test_after_a_restart_the_holder_waits_unless_the_other_copy_has_handed_over(follows, action):
+    row, server = Row("a", synced=True, epoch=5), rules.Server(follows=follows, running=3)
+    assert rules.decide(rules.Place("a", "b", "a"), row, Notes(4, complete=True), server) is action
