@@ -84,3 +84,9 @@ def test_an_operator_can_promote_an_outdated_copy():
 def test_after_a_restart_the_holder_waits_unless_the_other_copy_has_handed_over(follows, action):
     row, server = Row("a", synced=True, epoch=5), rules.Server(follows=follows, running=3)
     assert rules.decide(rules.Place("a", "b", "a"), row, Notes(4, complete=True), server) is action
+
+
+@pytest.mark.parametrize(("connected", "action"), [(1, Action.NONE), (20, Action.LEAD)])
+def test_after_a_boot_of_both_the_replica_waits_from_the_return_of_postgres_on(connected, action):
+    row, server = Row("a", synced=True, epoch=5), rules.Server(follows="a", running=60, silence=60)
+    assert rules.decide(rules.Place("b", "a", "a", connected), row, Notes(5, complete=True), server) is action

@@ -29,6 +29,7 @@ class Agent:
             for name, port in settings.ports.items()
         }
         self._said: dict[str, str] = {}
+        self._unanswered = time.monotonic()
 
     def close(self) -> None:
         """End all connections."""
@@ -59,10 +60,13 @@ class Agent:
                 print(f"{name}: {state.problem or 'works again'}")
             self._said[name] = state.problem
             _notify("WATCHDOG=1")
+        if seen is None:
+            self._unanswered = time.monotonic()
         return states
 
     def _step(self, name: str, local: Local, seen: Seen | None, state: State) -> None:
-        place = Place(self.settings.host, self.settings.peer, seen.preferred if seen else "")
+        connected = time.monotonic() - self._unanswered
+        place = Place(self.settings.host, self.settings.peer, seen.preferred if seen else "", connected)
         row = seen.rows.get(name) if seen else None
         server = local.look()
         notes = rules.after_look(place, row, local.notes, server)

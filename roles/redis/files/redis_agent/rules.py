@@ -8,13 +8,14 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 from enum import Enum
+from math import inf
 from typing import Literal
 
 # In seconds. A replica takes over after this silence of the primary.
 SILENCE = 5.0
 # A primary that has restarted waits longer: the replica has lost nothing in a crash.
 AFTER_RESTART = 8.0
-# A replica that has restarted waits longest.
+# A replica that has restarted waits longest, also after Postgres is back: the primary may have newer writes on its disk.
 REPLICA_AFTER_RESTART = 15.0
 # Before a new instance is created, a host with its data can write a lost row again.
 BEFORE_CREATION = 2.0
@@ -63,11 +64,15 @@ class Server:
 
 @dataclass(frozen=True)
 class Place:
-    """This `host`, the other one if any, and the one with the primary of Postgres if its agent works."""
+    """This `host`, the other one if any, and the one with the primary of Postgres if its agent works.
+
+    `connected`: seconds since Postgres has last not answered.
+    """
 
     host: str
     peer: str = ""
     preferred: str = ""
+    connected: float = inf
 
 
 class Action(Enum):
@@ -99,7 +104,7 @@ def _as_replica(place: Place, row: Row, notes: Notes, server: Server) -> Action:
     if server.is_primary or (row.holder == place.peer and server.follows != place.peer):
         return Action.FOLLOW
     waited = server.silence >= SILENCE and (
-        server.silence < server.running or server.running >= REPLICA_AFTER_RESTART
+        server.silence < server.running or min(server.running, place.connected) >= REPLICA_AFTER_RESTART
     )
     return Action.LEAD if row.synced and notes.complete and waited else Action.NONE
 
