@@ -65,7 +65,7 @@ def load(instance: Instance, file: Path, settings: Settings) -> str:
     while (instance.data / storage.NEXT).exists():
         if time.monotonic() > end:
             raise ValkeyError(
-                f"it gets the data at its next start, but does not start; see journalctl -u tandem-redis@{instance.name}"
+                f"it does not start, and gets the data when it does; see journalctl -u tandem-redis@{instance.name}"
             )
         time.sleep(0.1)
     return f"Keys of {instance.name}: {keys}. Its former data is in {max(instance.data.glob('former-*'), default='')}"

@@ -15,7 +15,7 @@ from typing import Literal
 SILENCE = 5.0
 # A primary that has restarted waits longer: the replica has lost nothing in a crash.
 AFTER_RESTART = 8.0
-# A replica that has restarted waits longest, also after Postgres is back: the primary may have newer writes on its disk.
+# A replica that has restarted waits longest, also after Postgres is back: the primary may have newer writes.
 REPLICA_AFTER_RESTART = 15.0
 # Before a new instance is created, a host with its data can write a lost row again.
 BEFORE_CREATION = 2.0
