@@ -5,6 +5,7 @@
 #   ansible-playbook tandem.platform.redis -e service=shop -e verb=restore -e 'to="2026-12-31 23:59:59"'
 #   ansible-playbook tandem.platform.redis -e service=shop -e verb=promote -e host=HOST
 #   ansible-playbook tandem.platform.redis -e service=shop -e verb=delete
+# A restore is confirmed in a second run, and takes the backup that the first one has shown.
 # `host` is the one with the primary, unless it is set. `tandem redis` sets `terminal`, as for run.yml.
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml

@@ -60,6 +60,7 @@ def test_redis_is_restored_after_all_hosts_were_lost(lab, play, tmp_path, store)
     play("playbooks/restore_latest.yml", f"confirm={DATA_HOSTS[0]}", *variables)
     # An empty Redis would take writes that the restore discards.
     assert "READONLY" in redis.ask(lab, saved, "SET", "state", "empty")
-    request = {"service": redis.NAME, "verb": "restore", "host": saved, "confirm": redis.NAME}
+    request = {"service": redis.NAME, "verb": "restore", "host": saved}
     play("playbooks/redis.yml", json.dumps(request), *variables)
+    play("playbooks/redis.yml", json.dumps(request), f"confirm={redis.NAME}", *variables)
     assert [redis.ask(lab, host, "GET", "state") for host in redis.wait_synced(lab)] == ["saved"] * 2
