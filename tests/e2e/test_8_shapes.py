@@ -98,6 +98,15 @@ def test_redis_keeps_its_writes_in_a_power_loss(lab, user):
     lab.run(HOSTS[0], "systemctl is-system-running --wait", timeout=300)
 
 
+def test_redis_is_restored_if_its_user_had_another_number(lab, user):
+    """As on a host that was installed again."""
+    backup = f"systemctl start --job-mode=ignore-dependencies tandem-volumes@{HOSTS[0]}"
+    script = f"{ADMIN} dump && chown -R 4711:4711 /var/lib/tandem-redis/notes/backup && {backup}"
+    lab.run(HOSTS[0], f"{script} && {ADMIN} shell notes FLUSHALL", timeout=300, check=True)
+    user.tandem("redis", "notes", "--restore", "--yes")
+    assert lab.run(HOSTS[0], f"{ADMIN} shell notes GET counter").stdout == "500\n"
+
+
 def test_a_second_host(lab, user):
     assert running(lab, "tandem-stall-guard") == []
     with NotesLoad(lab, NAME, user.hosts[:1]) as load:
