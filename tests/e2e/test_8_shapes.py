@@ -100,7 +100,7 @@ def test_redis_keeps_its_writes_in_a_power_loss(lab, user):
 
 def test_redis_is_restored_if_its_user_had_another_number(lab, user):
     """As on a host that was installed again."""
-    backup = f"systemctl start --job-mode=ignore-dependencies tandem-volumes@{HOSTS[0]}"
+    backup = "systemctl start --job-mode=ignore-dependencies tandem-volumes@node1"
     script = f"{ADMIN} dump && chown -R 4711:4711 /var/lib/tandem-redis/notes/backup && {backup}"
     lab.run(HOSTS[0], f"{script} && {ADMIN} shell notes FLUSHALL", timeout=300, check=True)
     user.tandem("redis", "notes", "--restore", "--yes")
