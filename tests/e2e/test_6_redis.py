@@ -56,8 +56,7 @@ def test_it_is_deployed_as_check_mode_says(lab, logs):
 
 @pytest.mark.parametrize("host", APP_HOSTS)
 def test_the_service_has_an_address_that_takes_a_database_number(lab, host):
-    environment = f"/proc/$(systemctl show -P MainPID {NAME}@1)/environ"
-    url = lab.run(host, f"tr '\\0' '\\n' <{environment} | sed -n 's/^REDIS_URL=//p'").stdout.strip()
+    url = redis.url_of(lab, host, f"systemctl show -P MainPID {NAME}@1")
     assert url == f"redis://:{secret(f'redis/{NAME}/service')}@127.0.0.1:{PORT}"
     # valkey-cli takes the empty name for a user.
     address = url.replace("//:", "//") + "/1"

@@ -25,8 +25,7 @@ def user(tmp_path, logs):
 
 def ask(lab, service, command):
     """Return the reply to a command, with the address and as the user of a service."""
-    environment = f"/proc/$(pgrep -o -u svc-{service})/environ"
-    url = lab.run(APP_HOSTS[0], f"tr '\\0' '\\n' <{environment} | sed -n 's/^REDIS_URL=//p'").stdout.strip()
+    url = redis.url_of(lab, APP_HOSTS[0], f"pgrep -o -u svc-{service}")
     # valkey-cli takes the empty name for a user.
     words = ["valkey-cli", "-u", url.replace("//:", "//"), *command.split()]
     return lab.run(APP_HOSTS[0], words, user=f"svc-{service}", check=True).stdout.strip()

@@ -91,6 +91,7 @@ def earlier(lab, user):
 
 def test_redis_is_restored_if_its_user_had_another_number(lab, user):
     """As on a host that was installed again."""
+    # TODO: also pass after the next test. A power loss just after the first backup can leave restic's config empty.
     lab.run(HOSTS[0], f"{ADMIN} shell notes SET state saved", check=True)
     backup = "systemctl start --job-mode=ignore-dependencies tandem-volumes@node1"
     script = f"{ADMIN} dump && chown -R 4711:4711 /var/lib/tandem-redis/notes/backup && {backup}"

@@ -52,6 +52,12 @@ def ask(lab: Lab, host: str, *command: str) -> str:
     return f"{done.stdout}{done.stderr}".strip()
 
 
+def url_of(lab: Lab, host: str, pid: str) -> str:
+    """Return the REDIS_URL of a process. `pid`: a shell command that prints its number."""
+    script = f"tr '\\0' '\\n' </proc/$({pid})/environ | sed -n 's/^REDIS_URL=//p'"
+    return lab.run(host, script).stdout.strip()
+
+
 def wait_synced(lab: Lab, seconds: float = 120) -> tuple[str, str]:
     """Wait until all instances have both copies, with their primaries beside that of Postgres; return both hosts."""
     wait_settled(lab, seconds)
