@@ -233,7 +233,9 @@ class Lab:
             "stderr": subprocess.PIPE,
             **options,
         }
-        return subprocess.Popen(machine.inside(host, command, user), **settings)
+        process = subprocess.Popen(machine.inside(host, command, user), **settings)
+        machine.keep_running(process)
+        return process
 
     def resolver(self, *zones: str) -> None:
         """Let `world` look up names through a caching resolver, which asks the edges for these zones.

@@ -8,6 +8,7 @@ import shutil
 import signal
 import socket
 import subprocess
+import threading
 import time
 from collections.abc import Sequence
 from pathlib import Path
@@ -207,6 +208,20 @@ def run(
         words = [command] if isinstance(command, str) else [shlex.join(command)]
         raise shell.failure([f"{name}:", *words], result)
     return result
+
+
+def keep_running(process: subprocess.Popen[str]) -> None:
+    """Continue a command of `inside` whenever it has stopped, until it ends.
+
+    A shutdown stops all processes of a host. nsenter then stops itself, and the host would wait for it.
+    """
+
+    def watch() -> None:
+        while process.poll() is None:
+            process.send_signal(signal.SIGCONT)
+            time.sleep(1)
+
+    threading.Thread(target=watch, daemon=True).start()
 
 
 def find_leader(name: str) -> int | None:

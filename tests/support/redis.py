@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import json
-import signal
 import subprocess
 import tempfile
-import threading
 import time
 import uuid
 from collections.abc import Iterator, Mapping
@@ -105,13 +103,6 @@ def _longest(times: list[float], end: float) -> float:
     return round(max(later - earlier for earlier, later in pairwise([*sorted(times), end])), 1)
 
 
-def _keep_running(process: subprocess.Popen[str]) -> None:
-    """A shutdown stops all processes of a host. nsenter then stops itself, and the host would wait for it."""
-    while process.poll() is None:
-        process.send_signal(signal.SIGCONT)
-        time.sleep(1)
-
-
 @contextmanager
 def writing(lab: Lab) -> Iterator[Writes]:
     """Write on each data host until the block ends; then the result is complete. It survives the loss of a host."""
@@ -126,7 +117,6 @@ def writing(lab: Lab) -> Iterator[Writes]:
                 )
             print(secret(f"redis/{NAME}/service"), file=process.stdin, flush=True)
             processes.append(process)
-            threading.Thread(target=_keep_running, args=(process,), daemon=True).start()
         try:
             time.sleep(4)
             yield writes

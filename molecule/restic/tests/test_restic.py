@@ -47,6 +47,16 @@ def test_a_folder_is_restored(host: Any) -> None:
     assert said(host, "cd /srv/uploads; stat -c '%n %U %a' *; cat *") == "kept nobody 640\nas it was"
 
 
+def test_files_keep_an_owner_whose_number_has_changed(host: Any) -> None:
+    """As on a new host, where the deployment has created the folder."""
+    made = "mkdir -p a/b; touch a/b/c a/root; ln -s /etc/hostname a/link; chown -h 4711:4712 . a a/b a/b/c a/link"
+    said(host, f"cd /srv/uploads; {made}; systemctl start {BACKUP}; rm -r a; chown daemon:daemon .")
+    said(host, f"{VOLUMES} plan /srv/uploads && {VOLUMES} restore /srv/uploads")
+    found = said(host, "cd /srv/uploads; stat -c %U:%G . a a/b/c a/link a/root /etc/hostname kept").split()
+    said(host, "cd /srv/uploads; rm -r a; chown root: .")
+    assert found == [*["daemon:daemon"] * 4, "root:root", "root:root", "nobody:root"]
+
+
 def test_the_empty_folder_of_a_new_host_replaces_no_backup(host: Any) -> None:
     before = state(host)["count"]
     said(host, "mv /srv/uploads/kept /root; rm -rf /var/lib/tandem-volumes /var/cache/tandem-volumes")
@@ -59,6 +69,13 @@ def test_the_empty_folder_of_a_new_host_replaces_no_backup(host: Any) -> None:
     said(host, "systemctl start tandem-volumes-check")
     assert "2040" not in said(host, f"{RESTIC} snapshots")
     said(host, f"rm /srv/uploads/new; mv /root/kept /srv/uploads; systemctl start {BACKUP}")
+
+
+def test_backups_continue_after_a_power_loss_has_emptied_the_configuration(host: Any) -> None:
+    said(host, f"truncate -s 0 /var/lib/restic/{HOST}/config; systemctl restart tandem-volumes-server")
+    said(host, f"systemctl start {BACKUP}")
+    assert state(host)["count"] == 1
+    assert said(host, f"ls /var/lib/restic/.damaged/{HOST}-*/snapshots")
 
 
 def test_a_host_can_not_delete_its_backups(host: Any) -> None:

@@ -13,16 +13,6 @@
       diff: false
       when: upload | length > 0
 
-    # A backup has the number that the user had then; on a new host that is another one.
-    - name: Set the owner of the restored file
-      ansible.builtin.file:
-        path: "{{ uploaded | dirname }}/backup"
-        owner: "{{ __redis_user }}"
-        group: "{{ __redis_user }}"
-        recurse: true
-        follow: false
-      when: upload | length == 0
-
     - name: Start the instance
       tandem.platform.units:
         units:

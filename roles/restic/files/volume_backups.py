@@ -2,6 +2,7 @@
 
 - ``check``: every hour. After a new backup, reads all data of the repository and removes old ones; writes the metrics.
 - ``list``: prints the state of the repositories as JSON, for `tandem backups` and `tandem status`.
+- ``repair``: before the server starts. Moves repositories away that were not completely created.
 - ``users``: prints the file with which the server checks the hosts' passwords.
 """
 
@@ -23,6 +24,7 @@ STATE = "verified.json"
 METRICS = "volumes.prom"
 # Its unit then restarts the server, which measures the used space only at its start.
 MEASURE = "measure"
+DAMAGED = ".damaged"
 DAY = 86400
 # Of the maximum size, above which old backups are removed earlier.
 ALMOST_FULL = 0.8
@@ -155,6 +157,19 @@ def metrics(found: dict[str, Any]) -> list[str]:
     return lines
 
 
+def repair(root: Path, hosts: list[str]) -> None:
+    """Move repositories without a configuration away, so that the next backup creates a new one.
+
+    The server syncs each file except `config`, so a power loss in the first 30 s of a repository can leave it empty.
+    """
+    for host in hosts:
+        config = root / host / "config"
+        if any((root / host / "keys").glob("*")) and not (config.exists() and config.stat().st_size):
+            (root / DAMAGED).mkdir(exist_ok=True)
+            moved = config.parent.rename(root / DAMAGED / f"{host}-{time.strftime('%Y%m%d-%H%M%S')}")
+            print(f"{config} is empty or missing. The repository was moved to {moved}.")
+
+
 def user(host: str, password: bytes) -> str:
     """Return a line of an htpasswd file. The passwords are random, so a plain hash is enough."""
     return f"{host}:{{SHA}}{b64encode(hashlib.sha1(password, usedforsecurity=False).digest()).decode()}"
@@ -163,7 +178,7 @@ def user(host: str, password: bytes) -> str:
 def main() -> None:
     """Run a command."""
     parser = argparse.ArgumentParser()
-    parser.add_argument("command", choices=["check", "list", "users"])
+    parser.add_argument("command", choices=["check", "list", "repair", "users"])
     parser.add_argument("--keep-days", type=int, default=14)
     parser.add_argument("--maximum", type=int, default=0)
     chosen = parser.parse_args()
@@ -173,6 +188,8 @@ def main() -> None:
             check(REPOSITORIES, KEYS, hosts, chosen.keep_days, chosen.maximum)
         case "list":
             print(json.dumps(states(REPOSITORIES, hosts)))
+        case "repair":
+            repair(REPOSITORIES, hosts)
         case "users":
             print("\n".join(user(host, (KEYS / host).read_bytes()) for host in hosts))
 

@@ -51,19 +51,24 @@ def files(folder: Path) -> Iterator[int]:
                 yield Path(path, name).lstat().st_size
 
 
-def stored_files(environment: Environment, snapshot: str, folder: str) -> Iterator[int]:
-    """Yield the size of each file of a folder in a backup, in bytes. Raises subprocess.CalledProcessError."""
+def nodes(environment: Environment, snapshot: str, folder: str) -> Iterator[Mapping[str, Any]]:
+    """Yield a folder of a backup and all in it, as restic lists them. Raises subprocess.CalledProcessError."""
     command = [*RESTIC, "--json", "ls", "--recursive", snapshot, folder]
     with subprocess.Popen(command, env=environment, stdout=subprocess.PIPE, text=True) as process:
         try:
             for line in process.stdout or ():
                 entry = json.loads(line)
-                if entry.get("struct_type") == "node" and entry["type"] != "dir":
-                    yield entry.get("size", 0)
+                if entry.get("struct_type") == "node":
+                    yield entry
             if process.wait():
                 raise subprocess.CalledProcessError(process.returncode, command)
         finally:
             process.terminate()
+
+
+def stored_files(environment: Environment, snapshot: str, folder: str) -> Iterator[int]:
+    """Yield the size of each file of a folder in a backup, in bytes. Raises subprocess.CalledProcessError."""
+    return (node.get("size", 0) for node in nodes(environment, snapshot, folder) if node["type"] != "dir")
 
 
 def snapshots(environment: Environment, folder: str) -> list[Snapshot]:
@@ -231,6 +236,25 @@ def amount(count: int, size: int) -> str:
     return f"{count} file{'' if count == 1 else 's'} with {number}"
 
 
+def change_owner(folder: Path, former: Mapping[str, Any]) -> None:
+    """Give the files of a folder's former user and group to its present ones. `former`: its node in the backup.
+
+    Backups have numbers, and on a new host a user has another one. Files of root and of other users stay as they are.
+    """
+    present = folder.stat()
+    users, groups = (
+        {then: now} if then and now and then != now else {}
+        for then, now in ((former["uid"], present.st_uid), (former["gid"], present.st_gid))
+    )
+    if users or groups:
+        for _, folders, names, parent in os.fwalk(folder):
+            for name in (*folders, *names):
+                found = os.lstat(name, dir_fd=parent)
+                owner = users.get(found.st_uid, -1), groups.get(found.st_gid, -1)
+                if owner != (-1, -1):
+                    os.chown(name, *owner, dir_fd=parent, follow_symlinks=False)
+
+
 def restore(folder: str, to: str) -> int:
     """Restore what was planned, and return the exit code of restic. Raises `Refused`."""
     path = STATE / PLAN
@@ -240,7 +264,11 @@ def restore(folder: str, to: str) -> int:
     environment = {**os.environ, **environments()[known["repository"]]}
     source = f"{known['id']}:{folder}"
     command = [*RESTIC, "--quiet", "restore", source, f"--target={folder}", "--delete"]
-    return subprocess.run(command, env=environment, check=False).returncode
+    code = subprocess.run(command, env=environment, check=False).returncode
+    if not code:
+        stored = (node for node in nodes(environment, known["id"], folder) if node["path"] == folder)
+        change_owner(Path(folder), next(stored))
+    return code
 
 
 def main() -> int:

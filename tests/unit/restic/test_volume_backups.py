@@ -109,3 +109,14 @@ def test_a_full_store_is_emptied_although_it_refuses_new_backups(repositories):
     assert repositories.check(maximum=100) == []
     assert "--keep-within=7d" in repositories.check(maximum=7)[3]
     assert (repositories.folder / "measure").exists()
+
+
+@pytest.mark.parametrize(("config", "kept"), [("encrypted", True), ("", False), (None, False)])
+def test_a_repository_without_a_configuration_is_moved_away(job, repositories, tmp_path, config, kept):
+    (tmp_path / "msk1/keys").mkdir()
+    (tmp_path / "msk1/keys/abc").touch()
+    if config is not None:
+        (tmp_path / "msk1/config").write_text(config)
+    job.repair(tmp_path, ["msk1", "spb1"])
+    assert repositories.state["msk1"]["count"] == int(kept)
+    assert len(list(tmp_path.glob(".damaged/msk1-*/snapshots/abc"))) == int(not kept)

@@ -59,7 +59,7 @@ def repository(tmp_path, folder, volumes, monkeypatch):
             when = datetime.fromtimestamp(NOW - hours * 3600, UTC).isoformat()
             summary = {"total_files_processed": count}
             listed.append({"id": name, "time": when, "paths": [str(folder)], "summary": summary})
-            nodes = [{"struct_type": "node", "type": "dir"}]
+            nodes = [{"struct_type": "node", "type": "dir", "path": str(folder), "uid": 0, "gid": 0}]
             nodes += [{"struct_type": "node", "type": "file", "size": 7}] * count
             (path / name).write_text("".join(json.dumps(node) + "\n" for node in nodes))
         (path / "snapshots").write_text(json.dumps(listed))
