@@ -23,7 +23,7 @@ description:
     static files. C(npm ci) and C(npm run build) run in a copy of it before the wheel is built; the content of
     C(dist), except C(manifest.json), is stored for M(tandem.platform.static_files).
   - Dependencies without a wheel and build commands are left to M(tandem.platform.host_builds).
-  - Writes the lock of a runtime that has none yet.
+  - Writes the lock of a runtime, and the digest of an image with a tag, if they are not locked yet.
   - Connects to no host. Builds releases in check mode, too.
 options:
   apps:
@@ -45,8 +45,9 @@ options:
             C(package.json) and C(package-lock.json).
           - A C(site) is a folder with C(index.html), or with a C(package.json) whose script C(build) writes one. Its
             release has only static files.
+          - An C(image) is a reference, an archive of C(docker save), or a folder that Docker or buildah builds.
         type: str
-        choices: [archive, folder, wheel, requirement, site]
+        choices: [archive, folder, wheel, requirement, site, image]
         required: true
       source:
         description: A path; for a requirement, the path of its lock file without C(.lock).
@@ -60,6 +61,10 @@ options:
         description: The hosts' machine, as printed by C(uname -m), if I(machines) does not have it.
         type: str
         default: x86_64
+      image:
+        description: What the catalog says about an image, such as the options of its Dockerfile.
+        type: dict
+        default: {}
       settings:
         description: What the catalog says about the release, such as its runtime and build commands.
         type: dict

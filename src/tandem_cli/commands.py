@@ -70,6 +70,14 @@ def deploy(service: Sequence[str], full: bool, **options: Any) -> None:
 @main.command()
 @click.argument("service", nargs=-1)
 @playbook_options
+def pull(service: Sequence[str], **options: Any) -> None:
+    """Lock the present digests of all images with a tag, or of that of each SERVICE. It deploys nothing."""
+    run("pull", options, plays=False, service=",".join(service))
+
+
+@main.command()
+@click.argument("service", nargs=-1)
+@playbook_options
 def ps(service: Sequence[str], **options: Any) -> None:
     """List the instances of all services, or of each SERVICE."""
     run("service", options, plays=False, verb="ps", service=",".join(service))

@@ -9,7 +9,7 @@ PROTECTED = "remove it: each service has a user of its own, no capabilities and 
 LIMITS = "write limits, as in {memory: 256M, cpu: 50%, tasks: 64}"
 NAMES = "remove it: the entry's name is that of the service"
 CALLS = "remove it, and list the services that this one calls in calls"
-BUILD = "write app, as in app: apps/web: the folder with the project; or write image, for its Dockerfile"
+BUILD = "write app, as in app: apps/web: the folder with the project; or, for a Dockerfile, write the context in image"
 
 FIXES = {
     "cap_add": PRIVILEGES,

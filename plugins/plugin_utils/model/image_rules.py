@@ -10,12 +10,12 @@ from typing import Any
 
 from ..problems import Report, Where, did_you_mean, shown
 from .project_files import ProjectFiles, absolute
+from .release_values import OF_DOCKERFILE, Build
 from .service import Service, mounts, source_kind
 
 # Keys that are about other kinds of apps.
 IMPOSSIBLE = {
     "app": "remove one of them: an image has the whole app",
-    "build": "run the commands in the Dockerfile",
     "files": "write volumes, or add the files to the image",
     "node": "remove it: the image has its own",
     "package": "remove it: the image has the whole app",
@@ -30,6 +30,7 @@ IMPOSSIBLE = {
 }
 DIGEST = "@sha256:"
 DOCKERFILE = "Dockerfile"
+LOCK = "images.lock"
 # Programs that the platform has itself, by the names of their official images.
 OF_PLATFORM = {
     **dict.fromkeys(
@@ -46,6 +47,7 @@ OFFICIAL = ("", "docker.io/", "docker.io/library/", "library/")
 
 def check_image(service: Service, written: Mapping[str, Any], where: Where, report: Report) -> None:
     """Refuse keys that contradict an image, and those of images elsewhere. ``written``: without what a part takes."""
+    _check_build(service, where, report)
     if service.image is None:
         _check_others(service, written, where, report)
         return
@@ -75,6 +77,19 @@ def check_image(service: Service, written: Mapping[str, Any], where: Where, repo
         report.refuse(
             where("image"), f"{shown(program)} is a program of the platform", f"use {OF_PLATFORM[program]}"
         )
+
+
+def _check_build(service: Service, where: Where, report: Report) -> None:
+    is_built = (
+        service.image is not None and is_path(service.image) and source_kind(service.image) != "archive"
+    )
+    for key in sorted(service.build.model_fields_set if service.build else ()):
+        if key in OF_DOCKERFILE and not is_built:
+            fix = "write the folder that the Dockerfile is built from in image, or remove it"
+            report.refuse(where("build", key), "is for an image that is built", fix)
+        elif key not in OF_DOCKERFILE and service.image is not None:
+            fix = "write build.args" if key == "environment" else "do it in the Dockerfile"
+            report.refuse(where("build", key), "isn't possible with image", fix)
 
 
 def _check_folders(service: Service, where: Where, report: Report) -> None:
@@ -118,8 +133,11 @@ def is_path(image: str) -> bool:
     return source_kind(image) == "archive" or first in ("", ".", "..") or not (has_tag or has_registry)
 
 
-def check_image_files(where: str, image: str, project_dir: str, files: ProjectFiles, report: Report) -> None:
+def check_image_files(
+    service: Service, where: Where, project_dir: str, files: ProjectFiles, report: Report
+) -> None:
     """Refuse an archive or folder that does not exist, and a folder that can't be built."""
+    image, dockerfile = service.image or "", service.build.dockerfile if service.build else None
     path = absolute(project_dir, image)
     if not is_path(image):
         return
@@ -127,17 +145,25 @@ def check_image_files(where: str, image: str, project_dir: str, files: ProjectFi
         beside = [
             posixpath.join(posixpath.dirname(image), name) for name in files.names(posixpath.dirname(path))
         ]
-        how = "write an archive of `docker save`, a folder with a Dockerfile, or a reference with a digest"
+        how = "write an archive of `docker save`, a folder with a Dockerfile, or a reference with a tag"
         report.refuse(
-            where, f"{shown(image)} does not exist (looked for {path})", did_you_mean(image, beside, how)
+            where("image"),
+            f"{shown(image)} does not exist (looked for {path})",
+            did_you_mean(image, beside, how),
         )
+    elif dockerfile:
+        if not files.exists(file := absolute(path, dockerfile)) or files.names(file):
+            what = f"{shown(dockerfile)} is no file (looked for {file})"
+            report.refuse(where("build", "dockerfile"), what, f"write its path from {image}")
     elif (names := files.names(path)) and DOCKERFILE not in names:
-        report.refuse(where, f"{shown(image)} has no {DOCKERFILE}", "name a folder with one, or an image")
+        fix = "name a folder with one, or its Dockerfile in build.dockerfile"
+        report.refuse(where("image"), f"{shown(image)} has no {DOCKERFILE}", fix)
 
 
 def image_app(service: Service, project_dir: str) -> dict[str, Any]:
     """Return what the controller fetches or builds, and what decides whether it can run."""
     image = service.image or ""
+    is_tag = not is_path(image) and DIGEST not in image
     return {
         "source_kind": "image",
         "source": absolute(project_dir, image) if is_path(image) else image,
@@ -146,8 +172,19 @@ def image_app(service: Service, project_dir: str) -> dict[str, Any]:
             "has_command": service.command is not None,
             "uses_port": service.port is None
             or any("${PORT}" in value for value in service.environment.values()),
+            **({"build": _build_options(service.build, project_dir)} if service.build else {}),
+            **({"lock": absolute(project_dir, LOCK)} if is_tag else {}),
         },
     }
+
+
+def _build_options(build: Build, project_dir: str) -> dict[str, Any]:
+    """Return the keys for a Dockerfile that have a value. The files of secrets are absolute, or start with ~."""
+    options = build.model_dump(include=OF_DOCKERFILE)
+    for source in options["secrets"].values():
+        if not source.get("file", "~").startswith("~"):
+            source["file"] = absolute(project_dir, source["file"])
+    return {key: value for key, value in options.items() if value}
 
 
 def image_view(service: Service) -> dict[str, Any]:

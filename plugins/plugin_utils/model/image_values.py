@@ -8,13 +8,15 @@ import re
 from collections.abc import Mapping
 from typing import Annotated, Any
 
-from pydantic import AfterValidator
+from pydantic import AfterValidator, BeforeValidator
 
-from .catalog_values import inner_path
+from .catalog_values import Environment, inner_path
 from .schema import wrong
+from .secret_references import REFERENCE
 
 # Folders that the sandbox mounts, or that have files of the host.
 MOUNTED = ("/", "/dev", "/etc", "/opt/tandem", "/proc", "/run", "/sys", "/usr")
+NAME = re.compile(r"\w[\w.-]*", re.ASCII)  # of a stage or a build secret
 
 
 def _inner_folder(value: str) -> str:
@@ -28,7 +30,35 @@ def _inner_folder(value: str) -> str:
     return value
 
 
+def _name(value: str) -> str:
+    if not NAME.fullmatch(value):
+        raise wrong(
+            f"{value!r} is not a name in a Dockerfile", "use letters, digits, dots, dashes and underscores"
+        )
+    return value
+
+
+def _arguments(values: dict[str, str]) -> dict[str, str]:
+    for name, value in values.items():
+        if REFERENCE.search(value):
+            raise wrong(f"{name} has a secret, which the image would show", "give it in build.secrets")
+    return values
+
+
+def _secret_source(value: Any) -> Any:
+    """Refuse other forms without repeating them: they may be the secret itself."""
+    kind, source = next(iter(value.items())) if isinstance(value, dict) and len(value) == 1 else ("", "")
+    if not isinstance(source, str) or not {"file": source, "environment": source.isidentifier()}.get(kind):
+        raise wrong("does not say where the secret is", "write {file: PATH} or {environment: VARIABLE}")
+    return value
+
+
 InnerFolder = Annotated[str, AfterValidator(_inner_folder)]
+Stage = Annotated[str, AfterValidator(_name)]
+BuildArguments = Annotated[Environment, AfterValidator(_arguments)]
+BuildSecrets = dict[
+    Annotated[str, AfterValidator(_name)], Annotated[dict[str, str], BeforeValidator(_secret_source)]
+]
 
 
 def is_image(entry: Any) -> bool:

@@ -10,10 +10,12 @@ from typing import Annotated, Any
 from pydantic import AfterValidator, BeforeValidator, Field
 
 from . import compose_keys, names
-from .catalog_values import Command, Environment, Package, inner_path
+from .catalog_values import Command, Environment, Package, ProjectPath, inner_path
+from .image_values import BuildArguments, BuildSecrets, Stage
 from .schema import Strict, wrong
 
 OLDEST_PYTHON, OLDEST_NODE = 10, 18
+OF_DOCKERFILE = {"dockerfile", "target", "args", "secrets"}  # keys of `Build`
 
 
 def _python(value: Any) -> Any:
@@ -52,7 +54,7 @@ def _served_folder(value: str) -> str:
 
 def not_of_compose(value: Any) -> Any:
     """Refuse the forms that `build` has in a Compose file."""
-    if isinstance(value, str) or (isinstance(value, dict) and value.keys() & {"context", "dockerfile"}):
+    if isinstance(value, str) or (isinstance(value, dict) and "context" in value):
         raise wrong("is that of a Compose file", compose_keys.BUILD)
     return value
 
@@ -65,7 +67,7 @@ ServedFolder = Annotated[str, AfterValidator(_served_folder)]
 
 
 class Build(Strict):
-    """What runs once for each release, in a sandbox on a host."""
+    """How a release is made: what runs in a sandbox on a host, or the options of an image's Dockerfile."""
 
     commands: Annotated[
         list[Command] | None,
@@ -98,5 +100,34 @@ class Build(Strict):
         Field(
             default_factory=dict,
             description="Variables that only the commands get. They take precedence over those of the service.",
+        ),
+    ]
+    dockerfile: Annotated[
+        ProjectPath | None,
+        Field(
+            description="For an [image that is built](images.md#builds), like the next three keys: the path of its "
+            "Dockerfile, from the folder in `image`.",
+            json_schema_extra={"x-default": "`Dockerfile`"},
+        ),
+    ] = None
+    target: Annotated[
+        Stage | None,
+        Field(
+            description="The stage that becomes the image.", json_schema_extra={"x-default": "the last one"}
+        ),
+    ] = None
+    args: Annotated[
+        BuildArguments,
+        Field(
+            default_factory=dict,
+            description="The values for `ARG`. They are not secret: the image can show them.",
+        ),
+    ]
+    secrets: Annotated[
+        BuildSecrets,
+        Field(
+            default_factory=dict,
+            description="For `RUN --mount=type=secret,id=ID`: by id a file or a variable of the controller, as in "
+            "`{npmrc: {file: ~/.npmrc}, token: {environment: GITHUB_TOKEN}}`.",
         ),
     ]

@@ -241,7 +241,10 @@ class Service(Strict):
     build: Annotated[
         Build | None,
         BeforeValidator(not_of_compose),
-        Field(description="What runs once for each release, on a host; see [Builds](builds.md)."),
+        Field(
+            description="What runs once for each release, on a host; see [Builds](builds.md). With `image`, "
+            "the options of its Dockerfile."
+        ),
     ] = None
     hosts: Annotated[
         str,
@@ -325,8 +328,8 @@ class Service(Strict):
     image: Annotated[
         ProjectPath | None,
         Field(
-            description="Instead of `app`: a container image of your application, with its digest, as in "
-            "`registry.example.org/shop@sha256:…`; an archive of `docker save`; or a folder with a `Dockerfile` "
+            description="Instead of `app`: a container image of your application, with a tag or a digest, as in "
+            "`registry.example.org/shop:1.4`; an archive of `docker save`; or a folder with a `Dockerfile` "
             "([images.md](images.md))."
         ),
     ] = None

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import posixpath
+from functools import partial
 
 from ...module_utils.postgres import dumps
 from ..problems import Report, did_you_mean, shown
@@ -35,7 +36,8 @@ def _check_app(
 ) -> None:
     where, kind = catalog.where(name, "app"), source_kind(service.app)
     if service.image is not None:
-        check_image_files(catalog.where(name, "image"), service.image, project_dir, files, report)
+        if not service.part_of:  # a part has the image of its service, but not its `build`
+            check_image_files(service, partial(catalog.where, name), project_dir, files, report)
         return
     owner = catalog.entries.get(catalog.service_of(name), service)
     if owner.static and service.app != STAND_INS["app"]:

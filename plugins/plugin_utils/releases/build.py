@@ -157,7 +157,7 @@ def common_machine(service: str, hosts: Mapping[str, Sequence[str]]) -> str:
 
 def _notices(item: Inputs, cache: Cache, built: bool) -> Iterator[str]:
     if item.app.kind == "image":
-        yield from images.notices(item.app.source, built)
+        yield from images.notices(item.app.source, item.app.image_build, built)
         return
     if item.app.kind in ("folder", "site") and item.app.folder == Path(item.app.source):
         folders = {project.folder: project.files for project in item.projects}
@@ -287,7 +287,7 @@ class _Maker:
             self._make_site(item)
             return Content([], {"scripts": {}, "programs": {}})
         if item.app.kind == "image":
-            image = images.make(item.app.source, self.cache, item.app.target.machine)
+            image = images.make(item.app.source, item.app.image_build, self.cache, item.app.target.machine)
             return Content(image.layers, {"scripts": {}, "image": image.settings})
         if item.program and item.node:
             packages = descriptions.node_packages(

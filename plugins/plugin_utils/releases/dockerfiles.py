@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""Build the image of a folder with a Dockerfile, with buildah or Docker on the controller.
+"""A folder with a Dockerfile: which files its build can read, and the hash of all that it is built from.
 
 Two builds of the same folder give different images. So a release's id comes from the files that the build can read.
 """
@@ -8,19 +8,20 @@ Two builds of the same folder give different images. So a release's id comes fro
 from __future__ import annotations
 
 import hashlib
+import json
 import os
 import re
 import shutil
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 from pathlib import Path
 
-from . import children
 from .texts import read_text
 
 FILE = "Dockerfile"
 OTHER_FILE = "Containerfile"  # which buildah would prefer
 # Of these, the first that exists excludes files. Docker does not read those of buildah.
-IGNORE_FILES = ("Dockerfile.dockerignore", "Dockerfile.containerignore", ".containerignore", ".dockerignore")
+IGNORE_FILES = ("{}.dockerignore", "{}.containerignore", ".containerignore", ".dockerignore")
 HISTORY = ".git"  # changes without the code
 FROM = re.compile(r"(?im)^\s*from\s+(?:--\S+\s+)*(\S+)(?:\s+as\s+(\S+))?")
 BUILT = (
@@ -28,7 +29,7 @@ BUILT = (
     "need it"
 )
 NOT_LOCKED = (
-    "{folder}: FROM {names} has no digest, so another controller can build other code from the same files. "
+    "{path}: FROM {names} has no digest, so another controller can build other code from the same files. "
     "Next: add it, as in {first}@sha256:…"
 )
 
@@ -37,11 +38,44 @@ class DockerfileError(Exception):
     """The image can't be built; the message contains the end of the output."""
 
 
-def digest(folder: Path) -> str:
-    """Return the hash of all files that the build can read: their paths, contents, executable bits and links."""
+@dataclass(frozen=True)
+class Dockerfile:
+    """What an image is built from: a folder, and the keys of `build` in the catalog.
+
+    `dockerfile`: relative to the folder. `secrets`: by id the `file` or the `environment` variable with the value.
+    """
+
+    folder: Path
+    dockerfile: str = FILE
+    target: str = ""
+    args: Mapping[str, str] = field(default_factory=dict)
+    secrets: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+
+    @property
+    def path(self) -> Path:
+        """The Dockerfile itself, which can be outside of the folder."""
+        return Path(os.path.normpath(self.folder / self.dockerfile))
+
+    @property
+    def ignore_file(self) -> Path:
+        """The file that excludes files from the build on this machine. It need not exist."""
+        names = [name for name in IGNORE_FILES if shutil.which("buildah") or name.endswith(".dockerignore")]
+        paths = [self.folder / name.format(self.path) for name in names]
+        return next((path for path in paths if path.is_file()), paths[-1])
+
+
+def digest(dockerfile: Dockerfile) -> str:
+    """Return the hash of all files that the build can read: their paths, contents, executable bits and links.
+
+    It also follows the Dockerfile, the target and the arguments; as for Docker's cache, secrets play no part.
+    """
+    folder = dockerfile.folder
     # Not the id of an image that was built from the other file.
     total = hashlib.sha256(FILE.encode() if (folder / OTHER_FILE).exists() else b"")
-    for name in sorted(context(folder)):
+    if dockerfile.path != folder / FILE or dockerfile.target or dockerfile.args:
+        options = [read_text(dockerfile.path), dockerfile.target, sorted(dockerfile.args.items())]
+        total.update(json.dumps(options).encode())
+    for name in sorted(context(dockerfile)):
         path = folder / name
         if path.is_symlink() and not (name == FILE and path.is_file()):
             kind, content = "link", os.fsencode(path.readlink())
@@ -53,23 +87,17 @@ def digest(folder: Path) -> str:
     return total.hexdigest()
 
 
-def ignore_file(folder: Path) -> str:
-    """Return the name of the file that excludes files from the build on this machine. It need not exist."""
-    names = [name for name in IGNORE_FILES if shutil.which("buildah") or name.endswith(".dockerignore")]
-    return next((name for name in names if (folder / name).is_file()), names[-1])
-
-
-def context(folder: Path) -> Iterator[str]:
+def context(dockerfile: Dockerfile) -> Iterator[str]:
     """Return the files and links that the build can read."""
-    excluding = ignore_file(folder)
-    rules = list(ignore_rules(read_text(folder / excluding)))
+    folder, always = dockerfile.folder, (dockerfile.path, dockerfile.ignore_file)
+    rules = list(ignore_rules(read_text(dockerfile.ignore_file)))
     has_exceptions = any(not excluded for excluded, _ in rules)
     for place, folders, files in os.walk(folder):
         above = Path(place).relative_to(folder)
         links = [name for name in folders if (Path(place) / name).is_symlink()]
         for name in (*files, *links):
             path = (above / name).as_posix()
-            if path in (FILE, excluding) or not is_ignored(path, rules):
+            if folder / path in always or not is_ignored(path, rules):
                 yield path
         folders[:] = [
             name
@@ -113,41 +141,11 @@ def is_ignored(path: str, rules: Sequence[tuple[bool, re.Pattern[str]]]) -> bool
     return bool(found) and found[-1]
 
 
-def not_locked(folder: Path) -> str:
+def not_locked(dockerfile: Dockerfile) -> str:
     """Return the notice about base images without a digest; empty if all have one."""
     stages, names = {"scratch"}, []
-    for image, stage in FROM.findall(read_text(folder / FILE)):
+    for image, stage in FROM.findall(read_text(dockerfile.path)):
         if image not in stages and "@sha256:" not in image and "$" not in image:
             names.append(image)
         stages.add(stage)
-    return NOT_LOCKED.format(folder=folder, names=" and ".join(names), first=names[0]) if names else ""
-
-
-def build(folder: Path, architecture: str, archive: Path) -> None:
-    """Build the image of a folder and write it into an archive. Raises `DockerfileError`."""
-    options = ["build", "--quiet", "--platform", f"linux/{architecture}", "--file", str(folder / FILE)]
-    if shutil.which("buildah"):
-        # The patterns from which the id comes, however the file is encoded.
-        patterns = archive.with_name("ignored")
-        patterns.write_text(read_text(folder / ignore_file(folder)), encoding="utf-8")
-        number = _run(folder, ["buildah", *options, "--ignorefile", str(patterns), "--layers", str(folder)])
-        _run(folder, ["buildah", "push", "--quiet", number, f"oci-archive:{archive}"])
-    elif shutil.which("docker"):
-        number = _run(folder, ["docker", *options, str(folder)])
-        _run(folder, ["docker", "save", "--output", str(archive), number])
-    else:
-        raise DockerfileError(
-            f"{folder} has a Dockerfile, which needs buildah or Docker. Next: apt-get install buildah, or write an "
-            "image that your pipeline has built"
-        )
-
-
-def _run(folder: Path, command: Sequence[str]) -> str:
-    """Run a command and return the last line of its output."""
-    done = children.run(command, capture_output=True, text=True)
-    if done.returncode:
-        said = "\n".join((done.stderr or done.stdout).strip().splitlines()[-15:])
-        raise DockerfileError(
-            f"{folder}: {command[0]} {command[1]} failed:\n{said}\nNext: correct the cause, and run again"
-        )
-    return str(done.stdout).strip().rpartition("\n")[2]
+    return NOT_LOCKED.format(path=dockerfile.path, names=" and ".join(names), first=names[0]) if names else ""

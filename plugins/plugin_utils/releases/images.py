@@ -25,8 +25,9 @@ from typing import Any
 
 from ...module_utils.services import layers
 from ...module_utils.services.releases import LAYER
-from . import children, dockerfiles
+from . import children, dockerfiles, image_builds
 from .cache import Cache
+from .dockerfiles import Dockerfile
 from .wheel import Wheel
 
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
@@ -49,29 +50,31 @@ class ImageError(Exception):
     """The image can't be used; the message contains the problem and the fix."""
 
 
-def digest(source: str) -> str:
-    """Return what tells an image from others: the digest in its reference, or the hash of its archive's contents."""
+def digest(source: str, build: Mapping[str, Any]) -> str:
+    """Return what tells an image from others: the digest in its reference, or the hash of its files.
+
+    `build`: the keys of `Dockerfile`, for a folder. Raises `ImageError`.
+    """
     path = Path(source)
     if path.is_dir():
-        return dockerfiles.digest(path)
+        return dockerfiles.digest(Dockerfile(path, **build))
     if path.is_file():
         return hashlib.sha256(_contents(path)[1]).hexdigest()
     name, found, value = source.partition(DIGEST)
     if not found:
-        raise ImageError(_without_digest(name))
+        raise ImageError(
+            f"image {name} has no digest, so hosts could get different code. Next: write "
+            f"{untagged(name)}@{present_digest(name)} (its present digest)"
+        )
     return value
 
 
-def _without_digest(name: str) -> str:
-    """Return why a tag is refused, with the digest that it has at present."""
-    done = _skopeo("inspect", "--format", "{{.Digest}}", f"docker://{name}")
-    present = done.stdout.strip()
-    if done.returncode or not present.startswith("sha256:"):
+def present_digest(name: str) -> str:
+    """Return the digest that a tag has in its registry, for all processors together. Raises `ImageError`."""
+    done = _skopeo("inspect", "--raw", f"docker://{name}")
+    if done.returncode:
         raise ImageError(_problem(name, done.stderr))
-    return (
-        f"image {name} has no digest, so hosts could get different code. Next: write {untagged(name)}@{present} "
-        "(its present digest)"
-    )
+    return f"sha256:{hashlib.sha256(done.stdout).hexdigest()}"
 
 
 def untagged(name: str) -> str:
@@ -86,16 +89,16 @@ def registry(name: str) -> str:
     return first if slash and ("." in first or ":" in first or first == "localhost") else FIRST_REGISTRY
 
 
-def _skopeo(*arguments: str) -> subprocess.CompletedProcess[str]:
+def _skopeo(*arguments: str) -> subprocess.CompletedProcess[bytes]:
     try:
-        return children.run(["skopeo", *arguments], capture_output=True, text=True)
+        return children.run(["skopeo", *arguments], capture_output=True)
     except FileNotFoundError:
         raise ImageError(SKOPEO) from None
 
 
-def _problem(source: str, errors: str) -> str:
+def _problem(source: str, errors: bytes) -> str:
     """Return what skopeo says, and the fix."""
-    said = errors.strip().rpartition("msg=")[2].strip('"').replace('\\"', '"')
+    said = errors.decode(errors="replace").strip().rpartition("msg=")[2].strip('"').replace('\\"', '"')
     said = REPEATED.sub("", said) or "skopeo failed"
     host = registry(source)
     if "certificate" in said:
@@ -103,7 +106,7 @@ def _problem(source: str, errors: str) -> str:
     elif "auth" in said or "denied" in said:
         how = f"skopeo login {host}"
     elif "manifest unknown" in said or "not found" in said:
-        how = "correct the name or the digest, or push the image"
+        how = "correct the name, the tag or the digest, or push the image"
     else:
         how = "correct the cause, and run again"
     return f"{source} can't be fetched: {said}. Next: {how}"
@@ -149,12 +152,14 @@ class Image:
     layers: tuple[Wheel, ...]
 
 
-def make(source: str, cache: Cache, machine: str) -> Image:
-    """Fetch an image for hosts with this machine (as `uname -m` prints it). Raises `ImageError`."""
+def make(source: str, build: Mapping[str, Any], cache: Cache, machine: str) -> Image:
+    """Fetch or build an image for hosts with this machine (as `uname -m` prints it). Raises `ImageError`."""
     with tempfile.TemporaryDirectory(prefix="tandem-image-") as place:
         if Path(source).is_dir():
             archive = Path(place, "image.tar")
-            dockerfiles.build(Path(source), ARCHITECTURES.get(machine, machine), archive)
+            image_builds.build(
+                Dockerfile(Path(source), **build), ARCHITECTURES.get(machine, machine), archive
+            )
             source = str(archive)
         folder = Path(place, "image")
         fetch(source, cache, machine, folder)
@@ -171,12 +176,12 @@ def forget(cache: Cache) -> None:
             path.unlink()
 
 
-def notices(source: str, built: bool) -> Iterator[str]:
+def notices(source: str, build: Mapping[str, Any], built: bool) -> Iterator[str]:
     """Return what the user should know about an image; `built`: whether it was made now."""
     folder = Path(source)
     if built and folder.is_dir():
         yield dockerfiles.BUILT.format(folder=folder)
-        if text := dockerfiles.not_locked(folder):
+        if text := dockerfiles.not_locked(Dockerfile(folder, **build)):
             yield text
 
 
@@ -238,7 +243,7 @@ def settings(about: Mapping[str, Any]) -> dict[str, Any]:
         "folder": folder,
         "stop_signal": stop_signal,
         "volumes": sorted(config.get("Volumes") or {}),
-        "ports": sorted(int(port.partition("/")[0]) for port in config.get("ExposedPorts") or {}),
+        "ports": sorted(int(re.split("[-/]", port)[0]) for port in config.get("ExposedPorts") or {}),
     }
 
 
@@ -280,9 +285,12 @@ def _inspect(blob: Path) -> dict[str, Any]:
                 if entry.kind == "link" and entry.target in OUTPUTS and not entry.path.startswith("dev/"):
                     outputs[f"/{entry.path}"] = entry.target
     except layers.LayerError as error:
-        raise ImageError(
-            f"a layer of the image can't be used: {error}. Next: build the image again"
-        ) from None
+        how = (
+            "make the file and its hard link in one step"
+            if "hard link" in str(error)
+            else "build the image again"
+        )
+        raise ImageError(f"a layer of the image can't be used: {error}. Next: {how}") from None
     return {"bytes": size, "outputs": outputs}
 
 

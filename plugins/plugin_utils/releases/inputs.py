@@ -12,7 +12,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-from . import images, own_packages, runtimes
+from . import image_locks, images, own_packages, runtimes
 from .boundary import Boundary
 from .cache import Cache, default_folder
 from .layout import is_node_project
@@ -38,7 +38,7 @@ class App:
 
     `kind` is folder (or a single program), archive, wheel, requirement, site or image, `source` a path. That of a
     requirement ends with name==version; only its lock exists, as `<source>.lock`. That of an image can be a reference;
-    `image`: what its catalog entry allows it (`images.check`).
+    `image`: what its catalog entry allows it (`images.check`), how a folder is built, and the `lock` of a tag.
     """
 
     service: str
@@ -52,6 +52,11 @@ class App:
     def folder(self) -> Path:
         """Return the folder with the lock."""
         return Path(self.source) if Path(self.source).is_dir() else Path(self.source).parent
+
+    @property
+    def image_build(self) -> Mapping[str, Any]:
+        """Return the keys of `build` that are for a Dockerfile."""
+        return dict(self.image.get("build", {}))
 
     @property
     def requirement(self) -> str:
@@ -120,7 +125,7 @@ class Inputs:
 
 
 def read_inputs(app: App, sandbox: Sandbox | None = None, cache: Cache | None = None) -> Inputs:
-    """Read and hash what an app's release is made from, and lock its runtimes if that was not done before.
+    """Read and hash what an app's release is made from, and lock its runtimes or its image if that was not done before.
 
     Raises `SourceError`, `LockError`, `BoundaryError`, `RuntimeLockError` and `PipError`.
     """
@@ -169,7 +174,9 @@ def read_lock(inputs: Inputs, sandbox: Sandbox) -> Lock:
 def _read(app: App, boundary: Boundary | None) -> Inputs:
     path = Path(app.source)
     if app.kind == "image":
-        return Inputs(app, program=images.digest(app.source))
+        if "lock" in app.image:
+            app = replace(app, source=image_locks.locked(app.source, Path(app.image["lock"])))
+        return Inputs(app, program=images.digest(app.source, app.image_build))
     if app.kind == "wheel" and not path.is_file():
         raise SourceError(f"wheel {path} does not exist")
     if app.kind in ("requirement", "wheel"):

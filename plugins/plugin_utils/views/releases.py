@@ -10,6 +10,7 @@ from typing import Any
 from ..model.catalog import Catalog
 from ..model.image_rules import commands
 from ..model.project_files import absolute
+from ..model.release_values import OF_DOCKERFILE
 from ..model.secret_references import reference
 from ..model.service import Service, mounts
 from ..model.service_links import called_urls
@@ -38,7 +39,7 @@ def release_settings(name: str, catalog: Catalog, platform: Platform) -> dict[st
         "files": {target: absolute(platform.project_dir, path) for target, path in service.files.items()},
         "static_files": service.static_files,
         "folders": sorted(folders),
-        "build": service.build.model_dump() if service.build else None,
+        "build": service.build.model_dump(exclude=OF_DOCKERFILE) if service.build else None,
         "programs": sorted(
             {words[0] for entry in family for _, words in commands(entry)}
             | ({"gunicorn"} if service.serves_wsgi else set())

@@ -30,6 +30,8 @@ POPEN = subprocess.Popen
             "service",
             {"verb": "logs", "service": "orders", "lines": 5, "follow": 0},
         ),
+        (["pull"], "pull", None),
+        (["pull", "shop", "wiki"], "pull", {"service": "shop,wiki"}),
         (["releases"], "service", {"verb": "releases"}),
         (["rollback", "orders"], "rollback", {"service": "orders"}),
         (["rollback", "orders", "1a2b"], "rollback", {"service": "orders", "release": "1a2b"}),

@@ -77,6 +77,15 @@ def test_archives_and_folders_are_found_in_the_project(web, image, source):
         ({"writable": ["tmp"]}, "web.writable[0]", "absolute path"),
         ({"image": "images/wbe.tar"}, "web.image", "write images/web.tar"),
         ({"image": "images"}, "web.image", "name a folder with one"),
+        ({"build": {"target": "web"}}, "web.build.target", "the folder that the Dockerfile is built from"),
+        ({"image": "images/web.tar", "build": {"args": {"A": 1}}}, "web.build.args", "or remove it"),
+        ({"image": "web", "build": {"commands": [["make"]]}}, "web.build.commands", "in the Dockerfile"),
+        ({"image": "web", "build": {"context": "web"}}, "web.build", "write the context in image"),
+        ({"image": "web", "build": {"dockerfile": "Other"}}, "web.build.dockerfile", "its path from web"),
+        ({"image": "web", "build": {"dockerfile": "../images"}}, "web.build.dockerfile", "its path from web"),
+        ({"image": "web", "build": {"target": "--push"}}, "web.build.target", "use letters"),
+        ({"image": "web", "build": {"args": {"A": "${secret:a}"}}}, "web.build.args", "build.secrets"),
+        ({"image": "web", "build": {"secrets": {"a": {"env": "A"}}}}, "web.build.secrets.a", "{file: PATH}"),
         ({"image": "postgres:17"}, "web.image", "`database`"),
         ({"image": f"docker.io/library/redis@sha256:{'0' * 64}"}, "web.image", "`redis: true`"),
     ],
@@ -85,7 +94,31 @@ def test_refused_entries(web, changes, where, fix):
     assert fix in refused(web, **changes)[where]
 
 
+def test_options_of_a_dockerfile(web):
+    secrets = {"a": {"file": "keys/a"}, "b": {"file": "~/.npmrc"}, "c": {"environment": "TOKEN"}}
+    build = {"dockerfile": "../web/Dockerfile", "target": "run", "args": {"WORKERS": 2}, "secrets": secrets}
+    web.services["web"] |= {"image": "images", "build": build}
+    web.services["web-jobs"] = {"part_of": "web", "command": ["bin/jobs"]}
+    assert web.platform_views["apps"][-1]["image"]["build"] == build | {
+        "args": {"WORKERS": "2"},
+        "secrets": secrets | {"a": {"file": f"{PROJECT}/keys/a"}},
+    }
+
+
+def test_a_secret_that_was_written_into_the_catalog_is_not_repeated(web):
+    assert refused(web, image="web", build={"secrets": {"token": "hunter2"}})
+    assert "hunter2" not in str(web.problems)
+
+
+def test_only_tags_have_a_lock(web):
+    web.services["web"]["image"] = "example/web:1"
+    assert web.platform_views["apps"][-1]["image"]["lock"] == f"{PROJECT}/images.lock"
+
+
 def test_keys_of_images_elsewhere(web):
+    web.services["users"]["build"] = {"target": "web"}
+    assert "in image" in refused(web)["users.build.target"]
+    del web.services["users"]["build"]
     web.services["users"] |= {"writable": ["/a"], "command": ["./run"]}
     web.services["users"]["database"] |= {"migrate": ["bin/migrate"]}
     found = refused(web)

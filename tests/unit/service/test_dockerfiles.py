@@ -1,7 +1,9 @@
 """Folders with a Dockerfile: which files count, and their image."""
 
 import json
+import os
 import shutil
+import subprocess
 import tarfile
 from pathlib import Path
 
@@ -13,6 +15,7 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build imp
     make_all,
 )
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache
+from ansible_collections.tandem.platform.plugins.plugin_utils.releases.dockerfiles import Dockerfile
 
 NAMES = (
     *("Dockerfile", ".dockerignore", "app.rb", "log/.keep", "log/development.log", "node_modules/a/b.js"),
@@ -53,14 +56,14 @@ def folder(tmp_path):
 )
 def test_files_of_the_build(folder, text, left_out):
     (folder / ".dockerignore").write_text(text)
-    assert set(dockerfiles.context(folder)) == set(NAMES) - left_out - {".git/HEAD"}
+    assert set(dockerfiles.context(Dockerfile(folder))) == set(NAMES) - left_out - {".git/HEAD"}
 
 
 def test_the_id_follows_files_modes_and_links(folder):
     (folder / ".dockerignore").write_text("log\n")
-    seen = {dockerfiles.digest(folder)}
+    seen = {dockerfiles.digest(Dockerfile(folder))}
     (folder / "log/development.log").write_text("more")
-    assert dockerfiles.digest(folder) in seen
+    assert dockerfiles.digest(Dockerfile(folder)) in seen
     for change in (
         lambda: (folder / "app.rb").write_text("other"),
         lambda: (folder / "app.rb").chmod(0o755),
@@ -68,8 +71,8 @@ def test_the_id_follows_files_modes_and_links(folder):
         lambda: (folder / "more").symlink_to("docs"),
     ):
         change()
-        assert dockerfiles.digest(folder) not in seen
-        seen.add(dockerfiles.digest(folder))
+        assert dockerfiles.digest(Dockerfile(folder)) not in seen
+        seen.add(dockerfiles.digest(Dockerfile(folder)))
 
 
 def test_base_images_without_a_digest_are_named(folder):
@@ -80,7 +83,7 @@ def test_base_images_without_a_digest_are_named(folder):
         "FROM scratch",
     ]
     (folder / "Dockerfile").write_text("\n".join(lines))
-    assert "FROM ruby:3.3 has no digest" in dockerfiles.not_locked(folder)
+    assert "FROM ruby:3.3 has no digest" in dockerfiles.not_locked(Dockerfile(folder))
 
 
 @pytest.fixture
@@ -90,6 +93,7 @@ def storage(tmp_path, monkeypatch):
     (tmp_path / "storage.conf").write_text("\n".join(lines))
     monkeypatch.setenv("CONTAINERS_STORAGE_CONF", str(tmp_path / "storage.conf"))
     monkeypatch.setenv("BUILDAH_ISOLATION", "chroot")
+    monkeypatch.setenv("DOCKER_HOST", f"unix://{tmp_path}/no-engine")
 
 
 def test_a_folder_is_built_once(folder, tmp_path, storage):
@@ -109,10 +113,10 @@ def test_a_folder_is_built_once(folder, tmp_path, storage):
         make_all([app], cache)
 
 
-def layer(folder, cache):
-    """Build a folder; return the id of its release, and the files of the image."""
-    (release,) = make_all([App("shop", "image", str(folder))], cache)
-    (found,) = json.loads(Path(release.archive).read_text())["wheels"]
+def layer(folder, cache, **build):
+    """Build a folder; return the id of its release, and the files of the image's last layer."""
+    (release,) = make_all([App("shop", "image", str(folder), image={"build": build})], cache)
+    *_, found = json.loads(Path(release.archive).read_text())["wheels"]
     with tarfile.open(cache.folder / "wheels" / found["sha256"] / "layer") as archive:
         files = {entry.name: archive.extractfile(entry).read() for entry in archive if entry.isfile()}
     return release.id, files
@@ -139,18 +143,124 @@ def test_the_dockerfile_is_built_also_beside_a_containerfile(folder, tmp_path, s
 def test_the_id_follows_a_dockerfile_behind_a_link(folder):
     real = (folder / "Dockerfile").rename(folder.parent / "Dockerfile")
     (folder / "Dockerfile").symlink_to(real)
-    before = dockerfiles.digest(folder)
+    before = dockerfiles.digest(Dockerfile(folder))
     real.write_text("FROM scratch\n")
-    assert dockerfiles.digest(folder) != before
+    assert dockerfiles.digest(Dockerfile(folder)) != before
 
 
 def test_docker_does_not_read_the_files_of_buildah(folder, monkeypatch):
     monkeypatch.setattr(shutil, "which", lambda name: None)
     (folder / ".containerignore").write_text("app.rb\n")
-    assert "app.rb" in dockerfiles.context(folder)
+    assert "app.rb" in dockerfiles.context(Dockerfile(folder))
 
 
 def test_without_a_builder(folder, tmp_path, monkeypatch):
     monkeypatch.setattr(shutil, "which", lambda name: None)
     with pytest.raises(ReleaseError, match="apt-get install buildah"):
         make_all([App("shop", "image", str(folder))], Cache(tmp_path / "cache"))
+
+
+def test_the_id_is_that_of_earlier_releases(folder):
+    """Otherwise an upgrade would build and restart each image."""
+    assert (
+        dockerfiles.digest(Dockerfile(folder, "./Dockerfile", secrets={"a": {"file": "/a"}}))
+        == "64a671f17997f799705e501a61b9aee023860d84098ab2bf7ffa4e2969ab77e8"
+    )
+
+
+STAGES = """\
+FROM scratch AS web
+ARG FILE=x1
+COPY --chown=1:1 --link ${FILE} /chosen
+FROM scratch
+COPY app.rb /last
+"""
+
+
+def test_dockerfile_target_and_arguments(folder, tmp_path, storage):
+    """The Dockerfile is outside of the folder, and was saved on Windows."""
+    cache, file = Cache(tmp_path / "cache"), tmp_path / "web.Dockerfile"
+    file.write_text(STAGES, encoding="utf-8-sig", newline="\r\n")
+    options = [{}, {"target": "web"}, {"target": "web", "args": {"FILE": "xy"}}]
+    built = dict(layer(folder, cache, dockerfile="../web.Dockerfile", **one) for one in options)
+    assert list(built.values()) == [{"last": b"app.rb"}, {"chosen": b"x1"}, {"chosen": b"xy"}]
+    file.write_text(STAGES + "CMD true\n")
+    assert layer(folder, cache, dockerfile="../web.Dockerfile")[0] not in built
+
+
+def test_a_dockerfile_has_its_own_patterns(folder):
+    (folder / "docs/Dockerfile.dockerignore").write_text("*\n!x1\n")
+    found = dockerfiles.context(Dockerfile(folder, "docs/Dockerfile"))
+    assert set(found) == {"x1", "docs/Dockerfile.dockerignore"}
+
+
+@pytest.mark.parametrize(
+    ("settings", "asked"),
+    [("", "docker.io"), ('unqualified-search-registries = ["own.invalid"]', "own.invalid")],
+)
+def test_short_names_are_those_of_docker_hub(folder, tmp_path, storage, monkeypatch, settings, asked):
+    """The user's settings, which block both registries, stay in force."""
+    blocked = [f'[[registry]]\nlocation = "{name}"\nblocked = true' for name in ("docker.io", "own.invalid")]
+    (tmp_path / "registries.conf").write_text("\n".join([settings, *blocked]))
+    monkeypatch.setenv("CONTAINERS_REGISTRIES_CONF", str(tmp_path / "registries.conf"))
+    (folder / "Dockerfile").write_text("FROM ruby:3.3\n")
+    with pytest.raises(ReleaseError, match=f"registry {asked} is blocked"):
+        layer(folder, Cache(tmp_path / "cache"))
+
+
+# Writes the size of a secret into /size, or prints the secret and fails.
+READER = r"""
+#include <stdio.h>
+int main(int count, char **words) {
+    char text[200] = "";
+    size_t size = fread(text, 1, 199, fopen("/run/secrets/token", "r"));
+    if (count > 1) return fprintf(stderr, "refused: %s, %s\n", text, text + 6);
+    return fprintf(fopen("/size", "w"), "%zu", size) < 0;
+}
+"""
+
+
+@pytest.mark.parametrize("kind", ["file", "environment"])
+def test_a_secret_is_neither_in_the_image_nor_in_the_output(folder, tmp_path, storage, monkeypatch, kind):
+    cache, secret = Cache(tmp_path / "cache"), "token=hunter2hunter2"
+    subprocess.run(["gcc", "-static", "-xc", "-o", folder / "read", "-"], input=READER, text=True, check=True)
+    steps = "FROM scratch\nCOPY read /\nRUN --mount=type=secret,id=token "
+    (folder / "Dockerfile").write_text(steps + '["/read"]')
+    secrets = {"token": {kind: {"file": f"{tmp_path}/a,b", "environment": "A_TOKEN"}[kind]}}
+    with pytest.raises(ReleaseError, match=r"build.secrets.token: .*(is not set|can't be read)"):
+        layer(folder, cache, secrets=secrets)
+    (tmp_path / "a,b").write_text(secret)
+    monkeypatch.setenv("A_TOKEN", secret)
+    _, files = layer(folder, cache, secrets=secrets)
+    assert files["size"] == b"20" and "hunter2" not in str(files)
+    (folder / "Dockerfile").write_text(steps + '["/read", "fail"]')
+    with pytest.raises(ReleaseError, match=r"refused: \*\*\*, \*\*\*\n"):
+        layer(folder, cache, secrets=secrets)
+
+
+@pytest.fixture
+def docker(tmp_path, monkeypatch):
+    """A Docker whose builds fail with the text that the test writes into the returned file."""
+    (tmp_path / "bin").mkdir()
+    (tmp_path / "bin/docker").write_text(
+        f'#!/bin/sh\ntest "$1" != build || {{ cat {tmp_path}/said >&2; exit 1; }}\n'
+    )
+    (tmp_path / "bin/docker").chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}/bin:{os.environ['PATH']}")
+    (tmp_path / "said").write_text("a step has failed")
+    return tmp_path / "said"
+
+
+def test_docker_builds_where_it_runs(folder, tmp_path, storage, docker):
+    with pytest.raises(ReleaseError, match="docker build failed:\na step has failed"):
+        layer(folder, Cache(tmp_path / "cache"))
+
+
+def test_buildah_builds_if_docker_lacks_the_base_image(folder, tmp_path, storage, docker):
+    docker.write_text("ERROR: failed to solve: base: failed to resolve source metadata for localhost/base")
+    assert "app/app.rb" in layer(folder, Cache(tmp_path / "cache"))[1]
+
+
+def test_docker_gets_no_files_that_were_excluded_for_buildah(folder, tmp_path, storage, docker):
+    (folder / ".containerignore").write_text("log\n")
+    assert "app/log/development.log" not in layer(folder, Cache(tmp_path / "cache"))[1]

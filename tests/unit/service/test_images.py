@@ -139,7 +139,7 @@ def test_enormous_images_are_refused(world, monkeypatch):
             "skopeo login registry.example.org:5000",
         ),
         ('msg="x509: certificate signed by unknown authority"', "certs.d/registry.example.org:5000/ca.crt"),
-        ('msg="reading manifest: manifest unknown"', "correct the name or the digest"),
+        ('msg="reading manifest: manifest unknown"', "correct the name, the tag or the digest"),
     ],
 )
 def test_what_skopeo_says_comes_with_a_fix(world, monkeypatch, said, fix):
@@ -147,7 +147,7 @@ def test_what_skopeo_says_comes_with_a_fix(world, monkeypatch, said, fix):
 
     def skopeo(*arguments):
         calls.append(arguments)
-        return subprocess.CompletedProcess(arguments, 1, "", said)
+        return subprocess.CompletedProcess(arguments, 1, b"", said.encode())
 
     monkeypatch.setattr(images, "_skopeo", skopeo)
     with pytest.raises(ReleaseError) as refused:
@@ -156,10 +156,17 @@ def test_what_skopeo_says_comes_with_a_fix(world, monkeypatch, said, fix):
     assert calls[0][-2] == f"docker://registry.example.org:5000/shop@sha256:{'0' * 64}"
 
 
-def test_a_tag_is_refused_with_its_digest(world, monkeypatch):
-    done = subprocess.CompletedProcess([], 0, "sha256:1234\n", "")
+def test_a_range_of_ports_is_its_first_one():
+    assert images.settings({"config": {"ExposedPorts": {"8000-8010/tcp": {}, "53": {}}}})["ports"] == [
+        53,
+        8000,
+    ]
+
+
+def test_without_a_lock_a_tag_is_refused_with_its_digest(world, monkeypatch):
+    done = subprocess.CompletedProcess([], 0, b"{}", b"")
     monkeypatch.setattr(images, "_skopeo", lambda *arguments: done)
-    with pytest.raises(ReleaseError, match="Next: write localhost:5000/a/shop@sha256:1234"):
+    with pytest.raises(ReleaseError, match="Next: write localhost:5000/a/shop@sha256:44136fa355b3"):
         make_all([App("shop", "image", "localhost:5000/a/shop:1")], world.cache)
 
 
