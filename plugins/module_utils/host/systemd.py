@@ -222,7 +222,8 @@ def state_steps(units: list[Wanted], found: dict[str, Found]) -> list[tuple[str,
 
 def _verbs(unit: Wanted, found: Found) -> tuple[str, ...]:
     if unit.state == "stopped" or unit.masked:
-        return ("stop",) if found.running or found.active == "deactivating" else ()
+        # Between two crashes it is `activating`, and would start again.
+        return ("stop",) if found.running or found.active in {"activating", "deactivating"} else ()
     if unit.state == "restarted":
         return ("restart",)
     if unit.state in {"reloaded", "reloaded_if_running"} and found.reloadable:

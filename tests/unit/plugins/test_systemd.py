@@ -41,6 +41,8 @@ def test_a_unit_that_retries_counts_as_running_between_two_attempts(retries, ste
         (CRASHING, {"state": "started"}, ["start"]),
         (RUNNING, {"state": "stopped", "enabled": False}, ["disable", "stop"]),
         (STOPPED, {"state": "stopped", "enabled": False}, []),
+        (CRASHING, {"state": "stopped"}, ["stop"]),
+        (FAILED, {"state": "stopped"}, []),
         (UNKNOWN, {"state": "stopped", "enabled": False}, []),
         (UNKNOWN, {"masked": True}, ["mask"]),
         (RUNNING, {"masked": True}, ["mask", "stop"]),
