@@ -35,12 +35,13 @@ def use(user, **keys):
 
 def resize(user, before, after):
     """Change the number of hosts in the inventory."""
-    old, new = (inventory.host_variables(user.hosts[:count], 1) for count in (before, after))
+    old, new = (inventory.host_variables(user.hosts[:count], 1, {}) for count in (before, after))
     for path, block in (
         (inventory.HOSTS, inventory.hosts_block),
         (inventory.PLATFORM, inventory.sites_block),
     ):
         file = user.folder / path
+        assert block(old) in file.read_text(), file.read_text()
         file.write_text(file.read_text().replace(block(old), block(new)))
 
 
