@@ -81,7 +81,7 @@ def test_backups_continue_after_a_power_loss_has_emptied_the_configuration(host:
 def test_a_host_can_not_delete_its_backups(host: Any) -> None:
     said(host, f"systemctl start {BACKUP}")
     before = state(host)["count"]
-    assert host.run(f"{RESTIC} forget --keep-last 1 --prune").rc != 0
+    assert "unable to remove snapshot" in host.run(f"{RESTIC} forget --keep-last 1 --prune").stderr
     assert state(host)["count"] == before > 1
 
 
