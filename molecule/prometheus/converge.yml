@@ -36,7 +36,20 @@
     prometheus_site: msk
     prometheus_scrapers: ["metrics.{{ inventory_hostname }}"]
     prometheus_targets:
-      - {job: node, scrape: node, host: m-prometheus, site: msk, address: "m-prometheus:9100", labels: {instance: "m-prometheus:9100"}}
+      # As the platform asks for them: the states of units separately.
+      - &node
+        job: node
+        scrape: node
+        host: m-prometheus
+        site: msk
+        address: m-prometheus:9100
+        params: {"exclude[]": [systemd]}
+        labels: {instance: "m-prometheus:9100"}
+      - <<: *node
+        job: node-units
+        scrape: node-units
+        params: {"collect[]": [systemd]}
+        labels: {instance: "m-prometheus:9100", on_demand: "true"}
       - {job: valkey, scrape: valkey, host: m-prometheus, site: msk, address: "m-prometheus:9121", labels: {instance: "m-prometheus:9121"}}
       - {job: prometheus, scrape: prometheus, host: m-prometheus, site: msk, address: "m-prometheus:9090", labels: {instance: "m-prometheus:9090"}}
       # As RabbitMQ's queues are asked for: another scrape of the same job.
