@@ -197,12 +197,14 @@ def test_targets_and_rules_change_without_a_restart(host: Any, prometheus: Prome
 
 
 def test_samples_outlive_a_restart(host: Any, prometheus: Prometheus) -> None:
-    prometheus.wait("molecule:up:count")
+    # Not that of a rule: the last test has removed them, and Prometheus marks their series as stale afterwards.
+    series = 'up{job="prometheus"}'
+    prometheus.wait(series)
     then = time.time()
     before = process(host)
     play(prometheus_retention_time="60d")
     assert process(host) != before
-    assert prometheus.query("molecule:up:count", at=then)
+    assert prometheus.query(series, at=then)
     assert "changed=0" in play(prometheus_retention_time="60d")
     play()
 
