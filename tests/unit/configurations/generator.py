@@ -12,6 +12,7 @@ import types
 from typing import Annotated, ClassVar, Literal, Union, get_args, get_origin
 
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.events import Consumption
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.release_values import OF_DOCKERFILE
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.service import Service
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.settings import Platform
 from pydantic import BaseModel
@@ -99,6 +100,8 @@ class Maker:
             entry = {"port": port(self), "routes": ["/own/"], **entry}
         if "allow_from" in entry:
             entry = {"port": port(self), "routes": ["/own/"], "hostnames": hostnames(self), **entry}
+        if (entry.get("build") or {}).keys() & OF_DOCKERFILE and self.random.random() < 0.3:
+            entry["image"] = "apps/image"
         if "uploads" in entry:
             entry["volumes"] = [*entry.get("volumes", []), f"/srv/{self.service}:media"]
         if "command" in entry and self.random.random() < 0.3:
