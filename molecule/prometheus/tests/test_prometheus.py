@@ -99,7 +99,7 @@ def test_passwords_are_its_own(host: Any) -> None:
 
 
 def test_targets_are_up_over_mutual_tls(prometheus: Prometheus) -> None:
-    for job in ("node", "valkey", "prometheus"):
+    for job in ("node", "valkey", "prometheus", "node-units"):
         prometheus.wait(f'up{{job="{job}"}} == 1')
     assert [text for text in prometheus.down() if not text.startswith("service")] == []
     (down,) = prometheus.down()
