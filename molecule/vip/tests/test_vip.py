@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import testinfra
 
 from tests.support import scenario
 from tests.support.scenario import said
@@ -39,22 +40,26 @@ def wait_for(names: set[str]) -> str:
 
 
 @pytest.fixture(autouse=True)
-def edge(host: Any) -> None:
+def edges(request: pytest.FixtureRequest) -> dict[str, Any]:
     """An edge on each host."""
-    said(host, "mkdir -p /srv/edge/.well-known/tandem/site && hostname > /srv/edge/name")
-    said(host, f"systemctl is-active edge || systemd-run --quiet --collect --unit=edge {SERVER} 80")
+    inventory = request.config.getoption("--ansible-inventory")
+    found = {
+        name: testinfra.get_host(f"ansible://{name}", ansible_inventory=inventory, sudo=True)
+        for name in ("m-vip-1", "m-vip-2")
+    }
+    for host in found.values():
+        said(host, "mkdir -p /srv/edge/.well-known/tandem/site && hostname > /srv/edge/name")
+        said(host, f"systemctl is-active edge || systemd-run --quiet --collect --unit=edge {SERVER} 80")
+    return found
 
 
-def test_the_address_moves_away_from_a_failed_edge(host: Any) -> None:
-    name = said(host, "hostname")
-    (other,) = {"m-vip-1", "m-vip-2"} - {name}
-    first = wait_for({"m-vip-1", "m-vip-2"})
-    if first != name:
-        return  # the test of the other host stops it
-    said(host, "systemctl stop edge")
+def test_the_address_moves_away_from_a_failed_edge(edges: dict[str, Any]) -> None:
+    first = wait_for(set(edges))
+    (other,) = edges.keys() - {first}
+    said(edges[first], "systemctl stop edge")
     wait_for({other})
     # It does not move back.
-    said(host, f"systemd-run --quiet --collect --unit=edge {SERVER} 80")
+    said(edges[first], f"systemd-run --quiet --collect --unit=edge {SERVER} 80")
     time.sleep(4)
     assert owner() == other
 
