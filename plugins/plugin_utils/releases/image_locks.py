@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 from collections.abc import Iterable, Mapping
 from pathlib import Path
@@ -12,7 +11,7 @@ from threading import Lock as Mutex
 
 from . import images
 from .images import ImageError
-from .texts import read_text
+from .texts import read_text, write_text
 
 HEAD = "# The digests of the images that the catalog names by a tag. Commit this file. `tandem pull` updates it.\n"
 LINE = re.compile(r"(\S+)\s+(sha256:[0-9a-f]{64})")
@@ -58,11 +57,7 @@ def update(references: Iterable[str], lock: Path, write: bool = True) -> dict[st
 
 
 def _write(lock: Path, digests: Mapping[str, str]) -> None:
-    new = lock.with_name(f".{os.getpid()}-{lock.name}")
     try:
-        new.write_text(
-            HEAD + "".join(f"{name} {digests[name]}\n" for name in sorted(digests)), encoding="utf-8"
-        )
-        new.replace(lock)
+        write_text(lock, HEAD + "".join(f"{name} {digests[name]}\n" for name in sorted(digests)))
     except OSError as error:
         raise ImageError(f"{lock} can't be written: {error.strerror}") from None

@@ -28,7 +28,7 @@ from . import children, own_packages, pip
 from .cache import Cache
 from .sandbox import Sandbox
 from .target import NODE, Target
-from .texts import read_text
+from .texts import read_text, write_text
 from .tool_output import cause
 from .wheel import Wheel, key_of
 
@@ -105,9 +105,7 @@ def _lock(name: str, version: str, machine: str, file: Path, cache: Cache) -> No
     head = HEAD.format(title=TITLES[name], version=version, built=found[PACKAGES[name]]["built"][:10])
     try:
         file.parent.mkdir(exist_ok=True)
-        new = file.with_name(f".{os.getpid()}-{file.name}")
-        new.write_text(head + "".join(f"{found[one]['line']}\n" for one in sorted(found)), encoding="utf-8")
-        new.replace(file)
+        write_text(file, head + "".join(f"{found[one]['line']}\n" for one in sorted(found)))
     except OSError as error:
         raise RuntimeLockError(f"{file} can't be written: {error.strerror}") from None
 

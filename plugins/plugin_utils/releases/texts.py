@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import codecs
+import os
 from pathlib import Path
 
 ENCRYPTED = b"$ANSIBLE_VAULT"
@@ -19,6 +20,13 @@ def decoded(content: bytes) -> str:
 def read_text(path: Path) -> str:
     """Return the text of a file; an empty one if there is no file."""
     return decoded(path.read_bytes()) if path.is_file() else ""
+
+
+def write_text(path: Path, text: str) -> None:
+    """Replace a file in one step, so that another run never reads a part of it. Raises `OSError`."""
+    new = path.with_name(f".{os.getpid()}-{path.name}")
+    new.write_text(text, encoding="utf-8")
+    new.replace(path)
 
 
 def remove_mark(path: Path) -> None:
