@@ -33,6 +33,7 @@ class ActionModule(HostAction):
             argument_spec={
                 "releases": {"type": "dict", "required": True},
                 "services": {"type": "list", "elements": "str"},
+                "socket_hooks": {"type": "list", "elements": "str", "default": []},
             }
         )
         wanted = arguments["services"]
@@ -42,9 +43,8 @@ class ActionModule(HostAction):
             if wanted is None or service in wanted
         ]
         descriptions = json.dumps([self._description(path) for path in archives])
-        answer = self._execute_module(
-            module_name=MODULE, module_args={"descriptions": descriptions}, task_vars=variables
-        )
+        asked = {"descriptions": descriptions, "socket_hooks": arguments["socket_hooks"]}
+        answer = self._execute_module(module_name=MODULE, module_args=asked, task_vars=variables)
         if answer.get("installed") and not self._task.check_mode and not answer.get("failed"):
             answer = self._install(archives[0], descriptions, answer["missing_wheels"], variables)
         answer.pop("missing_wheels", None)

@@ -18,7 +18,7 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.model.project_file
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.secret_references import reference
 from ansible_collections.tandem.platform.plugins.plugin_utils.other_plugins import run_action, secret_lookup
 from ansible_collections.tandem.platform.plugins.plugin_utils.rendering import render
-from ansible_collections.tandem.platform.plugins.plugin_utils.revisions import autoscaling, supervised
+from ansible_collections.tandem.platform.plugins.plugin_utils.revisions import autoscaling, images, supervised
 from ansible_collections.tandem.platform.plugins.plugin_utils.revisions import revision as revisions
 from ansible_collections.tandem.platform.plugins.plugin_utils.revisions.timers import SHORTEST_LEASE, Times
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import rotation
@@ -117,9 +117,10 @@ class ActionModule(ActionBase):
             expected.append(revisions.expected(inputs, revision))
         self._add_programs(services, entries)
         modules = Path(__file__).parents[1] / "module_utils"
-        for section, listed in autoscaling.program_entries(services, modules, LIBRARY).items():
-            # The library's folder may be there for other programs already.
-            entries[section] += [entry for entry in listed if entry not in entries[section]]
+        for program_entries in (autoscaling.program_entries, images.hook_entries):
+            for section, listed in program_entries(services, modules, LIBRARY).items():
+                # The library's folder may be there for other programs already.
+                entries[section] += [entry for entry in listed if entry not in entries[section]]
         return entries, expected
 
     def _add_programs(self, services: list[dict[str, Any]], entries: dict[str, list[Any]]) -> None:
@@ -127,6 +128,8 @@ class ActionModule(ActionBase):
         programs = []
         if any(revisions.migrates(view) for view in services):
             programs.append(MIGRATION_PROGRAM)
+        if any(view.get("image") for view in services):
+            programs.append(images.START)
         if any(view["manager"] == "supervisord" for view in services):
             programs.append(supervised.REVIVE_PROGRAM)
         if any(view.get("schedule") or view.get("lease") for view in services):

@@ -21,6 +21,7 @@ from ansible_collections.tandem.platform.plugins.module_utils.services.releases 
     missing_wheels,
     require_python,
 )
+from ansible_collections.tandem.platform.plugins.module_utils.socket_hooks import kernel
 
 DOCUMENTATION = r"""
 module: install_releases
@@ -41,6 +42,11 @@ options:
     description: Install only the releases of these services, by name; default is all.
     type: list
     elements: str
+  socket_hooks:
+    description: The services with a C(container_port). The module fails if the host's kernel can't give them one.
+    type: list
+    elements: str
+    default: []
   descriptions:
     description: Set by the action plugin; not for playbooks.
     type: str
@@ -84,6 +90,7 @@ def main() -> None:
         argument_spec={
             "releases": {"type": "dict", "default": {}},
             "services": {"type": "list", "elements": "str"},
+            "socket_hooks": {"type": "list", "elements": "str", "default": []},
             # Ansible would write it into the host's journal: 10 KB for each release, and the variables of images.
             "descriptions": {"type": "str", "no_log": True},
             "bundle": {"type": "path"},
@@ -92,6 +99,12 @@ def main() -> None:
     )
     if module.params["descriptions"] is None:
         module.fail_json(msg="tandem.platform.install_releases needs its action plugin; call it as a task")
+    if (hooked := module.params["socket_hooks"]) and (obstacle := kernel.obstacle()):
+        module.fail_json(
+            msg=f"{', '.join(hooked)}: container_port needs BPF programs for cgroups, which this host does not allow "
+            f"({obstacle}). Running instances were not changed. Next: use a virtual machine instead of an unprivileged "
+            "container; or remove container_port, and let the program listen on $PORT"
+        )
     releases = [Release.read(item) for item in json.loads(module.params["descriptions"])]
     try:
         result = run(releases, None if module.check_mode else module.params["bundle"])

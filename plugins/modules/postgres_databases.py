@@ -46,7 +46,8 @@ options:
       - The databases. Keys C(name), C(owner), C(runtime), C(connection_limit) of the runtime role (null for none) and
         C(init), paths of scripts as in O(scripts). The platform's database of leases has C(members), further roles
         with their connection limits, each of which reaches only the lease of its entry. C(extensions) are mappings with
-        C(name) and C(package), the Debian package or an empty text.
+        C(name) and C(package), the Debian package or an empty text. With C(as_owner), the runtime role acts as the
+        owner. Several databases can have the same roles.
     type: list
     elements: dict
     required: true
@@ -166,7 +167,9 @@ class Databases:
         )
         limit = -1 if limit is None else int(limit)
         self.apply(self.connection, databases.role_steps(self.ask, runtime, passwords[runtime], limit))
-        self.have_temporary(runtime, limit)
+        as_owner = bool(wanted.get("as_owner"))
+        self.apply(self.connection, databases.acting_steps(self.ask, runtime, owner, as_owner))
+        self.have_temporary(runtime, limit, owner if as_owner else "")
         known = self.exists("select 1 from pg_roles where rolname = %s", runtime)
         self.apply(self.connection, databases.database_steps(self.ask, database, owner, runtime, known))
         members = wanted.get("members")
@@ -202,10 +205,10 @@ class Databases:
         finally:
             inside.close()
 
-    def have_temporary(self, role: str, connections: int) -> None:
+    def have_temporary(self, role: str, connections: int, acts_as: str = "") -> None:
         """Create or drop the second role that logs in while the password of this one is changed."""
         password = (self.module.params.get("temporary_passwords") or {}).get(role, "")
-        self.apply(self.connection, databases.temporary_steps(self.ask, role, password, connections))
+        self.apply(self.connection, databases.temporary_steps(self.ask, role, password, connections, acts_as))
 
     def have_extensions(
         self, ask: databases.Ask, inside: Any, database: str, owner: str, wanted: list[dict[str, str]]
@@ -283,7 +286,8 @@ def main() -> None:
     try:
         task = Databases(module)
         task.have_all()
-        left = databases.left_over(task.ask, [database["name"] for database in task.wanted])
+        names, owners = ([database[key] for database in task.wanted] for key in ("name", "owner"))
+        left = databases.left_over(task.ask, names, owners)
     except (extensions.Refused, host.HostError, ValueError) as error:
         module.fail_json(msg=str(error))
     module.exit_json(

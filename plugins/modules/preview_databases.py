@@ -54,8 +54,9 @@ writable:
   returned: always
 """
 
-DATABASES = "select datname::text from pg_database"
-ROLES = "select rolname::text from pg_roles"
+# With each the role that tells whose it is.
+DATABASES = "select datname::text, pg_get_userbyid(datdba)::text from pg_database"
+ROLES = "select rolname::text, rolname::text from pg_roles"
 
 
 def remove(connection: Any, names: list[str], check_mode: bool) -> list[str]:
@@ -63,8 +64,8 @@ def remove(connection: Any, names: list[str], check_mode: bool) -> list[str]:
     found = {
         kind: [
             name
-            for (name,) in host.query(connection, statement)
-            if name.removesuffix("_owner").replace("_", "-") in previews.entries(names, names)
+            for name, role in host.query(connection, statement)
+            if role.removesuffix("_owner").replace("_", "-") in previews.entries(names, names)
         ]
         for kind, statement in (("database", DATABASES), ("role", ROLES))
     }

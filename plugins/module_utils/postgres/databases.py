@@ -70,23 +70,38 @@ def role_steps(ask: Ask, role: str, password: str, connections: int) -> list[Ste
 
 
 TEMPORARY = ".next"  # as in plugin_utils/secrets/rotation.py
-TEMPORARY_SQL = """
+ACTS_SQL = """
 select exists (select from pg_auth_members g join pg_roles r on r.oid = g.roleid
                where g.member = m.oid and r.rolname = %s)
    and exists (select from pg_db_role_setting s where s.setrole = m.oid and %s = any (s.setconfig))
 from pg_roles m where m.rolname = %s"""
 
 
-def temporary_steps(ask: Ask, role: str, password: str, connections: int) -> list[Step]:
-    """Create a second role that acts as this one, while its password is changed; without a password, drop it."""
+def acting_steps(ask: Ask, login: str, role: str, wanted: bool) -> list[Step]:
+    """Let the sessions of `login` act as another role, which then owns what they create; or end that."""
+    rows = ask(ACTS_SQL, (role, f"role={role}", login))
+    if bool(rows and rows[0][0]) == wanted:
+        return []
+    if wanted:
+        acts = (f"grant {name(role)} to {name(login)}", f"alter role {name(login)} set role to {text(role)}")
+        return [Step(f"role {login} acts as {role}", acts)]
+    itself = (f"alter role {name(login)} reset role", f"revoke {name(role)} from {name(login)}")
+    return [Step(f"role {login} no longer acts as {role}", itself)]
+
+
+def temporary_steps(ask: Ask, role: str, password: str, connections: int, acts_as: str = "") -> list[Step]:
+    """Create a second role that acts as this one, while its password is changed; without a password, drop it.
+
+    `acts_as`: the role as which the first one acts, if any.
+    """
     login = role + TEMPORARY
-    rows = ask(TEMPORARY_SQL, (role, f"role={role}", login))
+    rows = ask(ACTS_SQL, (role, f"role={acts_as or role}", login))
     if not password:
         return [Step(f"no role {login}", (f"drop role {name(login)}",))] if rows else []
     steps = role_steps(ask, login, password, connections)
     if not rows or not rows[0][0]:
-        acts = (f"grant {name(role)} to {name(login)}", f"alter role {name(login)} set role to {text(role)}")
-        steps.append(Step(f"role {login} acts as {role}", acts))
+        acts = f"alter role {name(login)} set role to {text(acts_as or role)}"
+        steps.append(Step(f"role {login} acts as {role}", (f"grant {name(role)} to {name(login)}", acts)))
     # Postgres applies only the settings of the role that logs in.
     wanted, present = settings(ask, role), settings(ask, login)
     changes = [
@@ -385,11 +400,17 @@ select d.datname, pg_size_pretty(pg_database_size(d.oid)), pg_get_userbyid(d.dat
 from pg_database d where not d.datistemplate and d.datname <> 'postgres' and d.datname <> all(%s) order by 1"""
 
 
-def left_over(ask: Ask, wanted: Sequence[str]) -> list[dict[str, str]]:
-    """Return the databases that no catalog entry has any more, each with the command that would remove it."""
-    found = []
-    for database, size, owner, others in ask(LEFT_SQL, (METRICS_ROLE, list(wanted))):
-        roles = [owner, *others] if owner != "postgres" else list(others)
+def left_over(ask: Ask, wanted: Sequence[str], owners: Sequence[str] = ()) -> list[dict[str, str]]:
+    """Return the databases that no catalog entry has any more, each with the command that would remove it.
+
+    `owners`: those of the wanted databases. Roles are removed with the last database of their owner.
+    """
+    found, rows = [], ask(LEFT_SQL, (METRICS_ROLE, list(wanted)))
+    for number, (database, size, owner, others) in enumerate(rows):
+        if owner == "postgres":
+            roles = list(others)
+        else:
+            roles = [] if owner in (*owners, *(row[2] for row in rows[number + 1 :])) else [owner, *others]
         found.append(
             {"database": database, "size": size, "removal_command": removal_command(database, roles)}
         )

@@ -16,12 +16,16 @@ OF_NODE = re.compile(r"\s*\W{0,3}\w*(Error|Exception)( \[\w+\])?: |error: ")
 NODE_FRAME = re.compile(r"\s+at ")
 # gunicorn ends with these after the worker that has the cause.
 NO_CAUSE = re.compile(r"gunicorn\.errors\.HaltServer|subprocess\.CalledProcessError")
+PASSWORD = re.compile(r"(://[^\s:/@]*:)[^\s/@]+@")  # in a URL
 NEXT_ENTRY = re.compile(r"\[\d{4}-|Traceback |During handling|The above exception|[A-Z]+:\s")
 
 
 def excerpt(log: str, last: int = LAST_LINES) -> str:
-    """Return the last lines of a log, and before them its last exceptions, if these lines lack them."""
-    lines = log.strip().splitlines()
+    """Return the last lines of a log, and before them its last exceptions, if these lines lack them.
+
+    Passwords in URLs are hidden.
+    """
+    lines = PASSWORD.sub(r"\1***@", log.strip()).splitlines()
     end = lines[-last:]
     texts = [PREFIX.sub("", line, count=1) for line in lines]
     found: dict[str, list[str]] = {}

@@ -28,11 +28,13 @@ REMOVED, REPLACED = ".wh.", ".wh..wh..opq"  # https://github.com/opencontainers/
 GZIP, ZSTD = b"\x1f\x8b", b"\x28\xb5\x2f\xfd"
 # In an image and on the host: the host's own folders (plugins/plugin_utils/revisions/images.py).
 HOST = "opt/tandem/host"
-HOSTS_OWN = ("etc/group", "etc/hosts", "etc/passwd", "etc/tandem")
+HOSTS_OWN = ("etc/hosts", "etc/tandem")
+# Written at each start from those of the image (roles/service/files/start_image.py).
+ACCOUNTS = ("group", "passwd")
 HOSTS_IF_MISSING = ("etc/ssl/certs/ca-certificates.crt", "usr/share/zoneinfo")
 MOUNT_POINTS = (
     *("dev", "etc", "proc", "run", "sys", "tmp", "var/tmp"),
-    *("opt/tandem/lib", f"{HOST}/etc", f"{HOST}/usr"),
+    *("opt/tandem/lib", "opt/tandem/release", f"{HOST}/etc", f"{HOST}/usr"),
 )
 
 
@@ -189,6 +191,12 @@ def complete(root: Path) -> None:
     """Add what a service needs in the root of its image: mount points, and links to files of the host."""
     for name in MOUNT_POINTS:
         folders(root, name)
+    for name in ACCOUNTS:
+        path, original = root / "etc" / name, root / "etc" / f"{name}.image"
+        _drop(original)
+        if os.path.lexists(path):
+            path.rename(original)
+        path.symlink_to(f"/run/tandem/{name}")
     for name in HOSTS_OWN:
         _drop(root / name)
         (root / name).symlink_to(f"/{HOST}/{name}")

@@ -18,7 +18,15 @@ from ..model.service import Service
 from ..model.service_links import local_services
 from ..model.service_names import health_host, main_hostname, metrics_socket
 from ..problems import Report
-from .postgres import LOCAL_ADDRESS, LOCAL_PORT, LOCAL_READ_PORT, NODE_PORT, has_local_port
+from .postgres import (
+    LOCAL_ADDRESS,
+    LOCAL_PORT,
+    LOCAL_READ_PORT,
+    NODE_PORT,
+    PLAIN_ADDRESS,
+    has_local_port,
+    has_plain_port,
+)
 from .redis import local_ports
 
 BALANCER_PORT = 7443
@@ -259,6 +267,7 @@ def _postgres(host: Host, model: Model) -> dict[str, Any]:
         "address": LOCAL_ADDRESS,
         "port": LOCAL_PORT,
         "read_port": LOCAL_READ_PORT,
+        **({"plain_address": PLAIN_ADDRESS} if has_plain_port(host, model) else {}),
         "nodes": [
             {
                 "name": node.name,

@@ -32,6 +32,8 @@ from ..problems import Report
 MONITOR_PORT, NODE_PORT = 5431, 5432
 # Ports of HAProxy on loopback that lead to the primary, and to the standby.
 LOCAL_ADDRESS, LOCAL_PORT, LOCAL_READ_PORT = "127.0.0.1", 6432, 6433
+# For clients without TLS. The primary has the usual port there, which many of them take for granted.
+PLAIN_ADDRESS = "127.0.0.3"
 REDIS_AGENT = "redis-agent"  # the component in its certificate
 # Parameters that an inventory can't set, and what to do instead.
 MANAGED = {
@@ -71,9 +73,10 @@ def postgres_view(model: Model) -> dict[str, Any]:
         ],
         "networks": {name: list(site.networks) for name, site in platform.sites.items()},
         "databases": [
-            _database(name, catalog, inventory, platform.project_dir)
+            database
             for name, service in catalog.services.items()
             if service.database and not service.part_of
+            for database in _databases(name, catalog, inventory, platform.project_dir)
         ]
         + _leases(model)
         + _redis(model),
@@ -90,18 +93,26 @@ def has_local_port(host: Host, model: Model) -> bool:
     return any(service.database and service.database.local_port for service in services)
 
 
+def has_plain_port(host: Host, model: Model) -> bool:
+    """Return whether a service on the host reaches that port without TLS."""
+    services = [model.catalog.services[name] for name in local_services(host, model.catalog, model.inventory)]
+    return any(service.database and not service.database.tls for service in services)
+
+
 def _server(host: Host, port: int) -> dict[str, Any]:
     return {"host": host.name, "name": host.name, "address": host.address, "site": host.site, "port": port}
 
 
-def _database(service: str, catalog: Catalog, inventory: Inventory, project_dir: str) -> dict[str, Any]:
+def _databases(
+    service: str, catalog: Catalog, inventory: Inventory, project_dir: str
+) -> list[dict[str, Any]]:
     database = catalog.services[service].database
     if database is None or database.name is None:
         raise ValueError("a view of a database needs a completed entry")
     name = database.name
     groups = {process.hosts for process in catalog.processes(service).values() if process.database}
     clients = {host.name for group in groups for host in inventory.in_group(group)}
-    return {
+    first = {
         "name": name,
         "owner": owner_role(name),
         "runtime": runtime_role(name),
@@ -109,7 +120,10 @@ def _database(service: str, catalog: Catalog, inventory: Inventory, project_dir:
         "init": [absolute(project_dir, path) for path in database.init],
         "clients": [f"{host.address}/32" for host in inventory.hosts.values() if host.name in clients],
         "connection_limit": connection_limit(service, catalog, inventory),
+        **({"as_owner": True} if database.as_owner else {}),
+        **({} if database.tls else {"behind_proxy": True}),
     }
+    return [first, *(first | {"name": other, "init": []} for other in database.other_names.values())]
 
 
 def _leases(model: Model) -> list[dict[str, Any]]:
@@ -206,14 +220,15 @@ def database_url(connection: str) -> str:
     return f"postgresql://{user}:{reference('database_password')}@/{database}?{urlencode(words, safe='/,')}"
 
 
-def local_url(database: str, user: str, port: int, application: str) -> str:
+def local_url(database: str, user: str, port: int, application: str, tls: bool = True) -> str:
     """Return the URL of a port on the own host, with a reference to the password.
 
     It has only parameters that also clients without libpq know.
     """
-    words = {"sslmode": "verify-full", "sslrootcert": CA_FILE, "application_name": application}
-    account = f"{user}:{reference('database_password')}"
-    return f"postgresql://{account}@{LOCAL_ADDRESS}:{port}/{database}?{urlencode(words, safe='/')}"
+    words = {"sslmode": "verify-full", "sslrootcert": CA_FILE} if tls else {"sslmode": "disable"}
+    query = urlencode({**words, "application_name": application}, safe="/")
+    account, address = f"{user}:{reference('database_password')}", LOCAL_ADDRESS if tls else PLAIN_ADDRESS
+    return f"postgresql://{account}@{address}:{port}/{database}?{query}"
 
 
 def service_database(service_name: str, service: Service, host: Host, model: Model) -> dict[str, Any] | None:
@@ -223,13 +238,16 @@ def service_database(service_name: str, service: Service, host: Host, model: Mod
         return None
     nodes, client = own_site_first(model.inventory.of("data"), host.site), model.profile.client
     owner, runtime = owner_role(database.name), runtime_role(database.name)
-    connection = dsn(nodes, client, database.name, runtime, "read-write", service_name)
-    owner_connection = dsn(nodes, client, database.name, owner, "read-write", f"{service_name}-migrate")
-    url, owner_url, read_url = database_url(connection), database_url(owner_connection), None
-    if database.local_port:
-        url = local_url(database.name, runtime, LOCAL_PORT, service_name)
-        owner_url = local_url(database.name, owner, LOCAL_PORT, f"{service_name}-migrate")
-        read_url = local_url(database.name, runtime, LOCAL_READ_PORT, service_name)
+    applications = {runtime: service_name, owner: f"{service_name}-migrate"}
+
+    def connection(name: str, role: str) -> str:
+        return dsn(nodes, client, name, role, "read-write", applications[role])
+
+    def url(name: str, role: str, port: int = LOCAL_PORT if database.tls else NODE_PORT) -> str:
+        if database.local_port:
+            return local_url(name, role, port, applications[role], database.tls)
+        return database_url(connection(name, role))
+
     return {
         "name": database.name,
         "owner": owner,
@@ -238,12 +256,14 @@ def service_database(service_name: str, service: Service, host: Host, model: Mod
         "migrate": database.migrate,
         "init_command": database.init_command,
         "init": [absolute(model.platform.project_dir, path) for path in database.init],
-        "dsn": connection,
+        "dsn": connection(database.name, runtime),
         "read_dsn": dsn(nodes, client, database.name, runtime, "any", service_name),
-        "url": url,
-        "read_url": read_url,
-        "owner_dsn": owner_connection,
-        "owner_url": owner_url,
+        "url": url(database.name, runtime),
+        "read_url": url(database.name, runtime, LOCAL_READ_PORT) if database.local_port else None,
+        "owner_dsn": connection(database.name, owner),
+        "owner_url": url(database.name, owner),
+        "other_urls": {variable: url(name, runtime) for variable, name in database.other_names.items()},
+        "other_owner_urls": {variable: url(name, owner) for variable, name in database.other_names.items()},
     }
 
 

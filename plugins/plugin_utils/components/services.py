@@ -16,6 +16,7 @@ from ..model.image_rules import image_view
 from ..model.interfaces import interface
 from ..model.inventory import Host
 from ..model.project_files import absolute
+from ..model.redis_instances import instance_of
 from ..model.service import Service
 from ..model.service_credentials import internal_tokens, secret_view
 from ..model.service_links import called_urls, local_services
@@ -23,10 +24,11 @@ from ..model.service_names import (
     REPLACEABLE_NAMES,
     health_host,
     own_environment,
+    replaceable_names,
     unix_user,
 )
 from .haproxy import METRICS_PORT
-from .postgres import lease_view, service_database
+from .postgres import LOCAL_PORT, LOCAL_READ_PORT, lease_view, service_database
 
 LOOPBACK = "127.0.0.1"
 
@@ -55,7 +57,8 @@ def _view(name: str, host: Host, local: list[str], model: Model) -> dict[str, An
         },
         **called_urls(service, catalog),
     }
-    defaults = {key: value for key, value in provided.items() if key in REPLACEABLE_NAMES}
+    replaceable = {*REPLACEABLE_NAMES, *replaceable_names(service)}
+    defaults = {key: value for key, value in provided.items() if key in replaceable}
     return {
         "name": name,
         "user": unix_user(name, service),
@@ -104,9 +107,17 @@ def _view(name: str, host: Host, local: list[str], model: Model) -> dict[str, An
         "depends_on": [needed for needed in service.depends_on if needed in local],
         "boot_after": _boot_after(name, local, catalog),
         "database": database,
-        **image_view(service),
+        **image_view(service, _local_ports(owner, service)),
         **({"isolated": True} if is_isolated(name, catalog) else {}),
     }
+
+
+def _local_ports(owner: str, service: Service) -> Iterator[int]:
+    """Return the ports of HAProxy on 127.0.0.1 that a service uses."""
+    if service.database and service.database.local_port:
+        yield from (LOCAL_PORT, LOCAL_READ_PORT)
+    if redis := instance_of(owner, service):
+        yield redis.port
 
 
 def _boot_after(name: str, local: list[str], catalog: Catalog) -> list[str]:
@@ -136,6 +147,7 @@ def _database_environment(service: Service, database: dict[str, Any] | None) -> 
         "DATABASE_READ_DSN": database["read_dsn"],
         "DATABASE_URL": database["url"],
         "DATABASE_POOL": str(database["pool"]),
+        **database["other_urls"],
         **({"DATABASE_READ_URL": database["read_url"]} if database["read_url"] else {}),
     }
 

@@ -22,20 +22,6 @@ HIGHEST_PORT, LOWEST_PORT = 65535, 1024
 RESTART = re.compile(r"no|always|unless-stopped|on-failure(:[1-9]\d*)?")
 # The end of a volume whose folder is backed up.
 BACKED_UP = ",backup"
-# Folders in which a service finds the host's or the release's own files; a volume there would hide them.
-RESERVED_TARGETS = (
-    "/boot",
-    "/dev",
-    "/etc",
-    "/opt/tandem",
-    "/proc",
-    "/run",
-    "/sys",
-    "/usr",
-    "/bin",
-    "/lib",
-    "/sbin",
-)
 
 
 def _size(value: str) -> str:
@@ -119,10 +105,6 @@ def _volume(value: str) -> str:
         )
     if not target.startswith("/"):
         target = inner_path(target)
-    if target == "/" or any(target == base or target.startswith(base + "/") for base in RESERVED_TARGETS):
-        raise wrong(
-            f"{value!r} hides {target}, which the host needs", "choose another target, as in /srv/name"
-        )
     return f"{source}:{target}:{mode or 'rw'}{BACKED_UP if option else ''}"
 
 

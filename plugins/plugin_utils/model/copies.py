@@ -28,7 +28,7 @@ KEPT = frozenset(
     {
         *("app", "broker", "cache", "health", "hosts", "image", "ingress", "jit"),
         *("build", "limits", "logging", "node", "package", "python", "same_user", "static_files", "uploads"),
-        *("allow_from", "files", "working_dir"),
+        *("allow_from", "container_port", "files", "working_dir"),
         *("manager", "packages", "requests", "restart", "routes", "run_on", "static", "strip_prefix"),
         *("threads", "update_order", "valkey", "writable", "wsgi"),
     }

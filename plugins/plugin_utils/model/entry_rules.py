@@ -18,7 +18,7 @@ from .site_rules import check_site
 
 # Keys that need a port.
 OF_SERVING = (
-    *("cache", "canary", "health", "hostnames", "ingress", "redirect_from"),
+    *("cache", "canary", "container_port", "health", "hostnames", "ingress", "redirect_from"),
     *("requests", "routes", "static_files", "strip_prefix", "update_order", "uploads", "wsgi"),
 )
 OF_RELEASES = ("build", "files", "node", "package", "python")
@@ -107,7 +107,7 @@ def _check_part(service: Service, written: Mapping[str, Any], where: Where, repo
         )
     if "renamed_from" in written:
         report.refuse(where("renamed_from"), "is for services", f"move it to {service.part_of}, or remove it")
-    if service.command is None and not written.get("entrypoint"):
+    if service.command is None and service.image is None:
         report.refuse(where(), "has no command", "add the command of this process")
     return len(report.problems) > before
 
@@ -120,6 +120,8 @@ def _check_service(name: str, service: Service, where: Where, report: Report) ->
             f"{shown(database)} belongs to Postgres or the platform",
             "give the database a name",
         )
+    if service.database and not service.database.tls and not service.database.local_port:
+        report.refuse(where("database", "tls"), "can be false only on the own host", "add local_port: true")
     if service.same_user is not None:
         report.refuse(where("same_user"), "is for parts", "move it to the part that shares the volumes")
     if service.port is None and service.command is None and service.image is None:

@@ -22,7 +22,14 @@ INVISIBLE = "\u00a0\u00ad\u200b\u200e\u202f\u2060\ufeff"
 SHELLS = ("bash", "dash", "sh")  # they replace references themselves
 # Others than ${PORT} and ${INSTANCE}.
 IN_COMMAND = re.compile(r"\$(?:[A-Z][A-Z0-9_]+\b|\{(?!(?:PORT|INSTANCE)\})[A-Za-z_]\w*(?::?[-+?][^}]*)?\})")
-OWN_PORT = "refers to PORT, which is that of the first instance here. Next: let the program read PORT itself"
+OWN_PORT = (
+    "refers to PORT, which is that of the first instance here. Next: let the program read PORT itself; for an image, "
+    "add container_port"
+)
+
+
+def _has_several_ports(service: Service) -> bool:
+    return len(service.ports) > 1 and service.container_port is None
 
 
 def check_values(
@@ -33,7 +40,7 @@ def check_values(
     own = {key: text for key, text in service.environment.items() if not is_derived(key, service)}
     own |= dict.fromkeys(derived_names(service), "")
     defaults = dict.fromkeys(replaceable_names(service), "")
-    first, asked = fixed(own, service.port), set[str]()
+    first, asked = fixed(own, service.container_port or service.port), set[str]()
 
     def lookup(variable: str) -> str | None:
         asked.add(variable)
@@ -52,7 +59,7 @@ def check_values(
         asked.clear()
         found = read_env_file(content or "", lookup, {**defaults, **values})
         _report_file(where, full, found, service, report)
-        if "PORT" in asked and len(service.ports) > 1:
+        if "PORT" in asked and _has_several_ports(service):
             report.warn(f"{where}: {full} {OWN_PORT}")
         values |= found.values
     results = replaced(own, {**defaults, **values})
@@ -123,7 +130,7 @@ def _check_references(
             f"{where}: refers to {listing(set(unset))}, which is not set, and stays as written. Next: set it in "
             "env_file or environment, or write a default, as in ${NAME:-default}"
         )
-    if len(service.ports) > 1 and "PORT" in referenced_names(text):
+    if _has_several_ports(service) and "PORT" in referenced_names(text):
         report.warn(f"{where}: {OWN_PORT}")
     if DOLLARS.search(text) or any(known.get(name) is not None for name in BARE.findall(text)):
         report.warn(

@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterator, Mapping
 from .references import MAX_LEVELS, TOO_DEEP, BeyondLimit, check_length, expand_braced, referenced_names
 from .secret_references import REFERENCE, resolve
 from .service import Service
-from .service_names import REPLACEABLE_NAMES, is_derived, is_of_unit
+from .service_names import REPLACEABLE_NAMES, is_derived, is_of_unit, replaceable_names
 
 KEPT = "\0"  # stands for the dollar sign of a reference in an env file to a secret that the service does not have
 MAX_REFERENCES = 100_000  # that are replaced in the variables of one service
@@ -28,9 +28,11 @@ def settled(service: Service) -> Service:
     if service.env_file or not any(referenced_names(text) for text in own.values()):
         return service
 
+    replaceable = {*REPLACEABLE_NAMES, *replaceable_names(service)}
+
     def value(variable: str, text: str) -> str:
         others = referenced_names(text)
-        if "$$" in text or any(is_derived(name, service) or name in REPLACEABLE_NAMES for name in others):
+        if "$$" in text or any(is_derived(name, service) or name in replaceable for name in others):
             return text
         try:
             found = expand_braced(text, lambda name: None if name == variable else own.get(name), str)

@@ -5,10 +5,13 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from ipaddress import IPv4Address
 from typing import Any
 
 from ..problems import Report, Where, did_you_mean, shown
+from .image_values import is_mounted
+from .networks import INTERNET, destination
 from .project_files import ProjectFiles, absolute
 from .release_values import OF_DOCKERFILE, Build
 from .service import Service, mounts, source_kind
@@ -16,7 +19,6 @@ from .service import Service, mounts, source_kind
 # Keys that are about other kinds of apps.
 IMPOSSIBLE = {
     "app": "remove one of them: an image has the whole app",
-    "files": "write volumes, or add the files to the image",
     "node": "remove it: the image has its own",
     "package": "remove it: the image has the whole app",
     "packages": "install them in the image",
@@ -28,6 +30,9 @@ IMPOSSIBLE = {
     "threads": "remove it: the image's own server decides",
     "wsgi": "write the command that serves it, as in [gunicorn, --bind, '127.0.0.1:${PORT}', 'shop:app']",
 }
+# Folders in which an app finds the host's or the release's own files; a volume there would hide them.
+OF_HOST = ("/bin", "/boot", "/dev", "/etc", "/lib", "/opt/tandem", "/proc", "/run", "/sbin", "/sys", "/usr")
+DNS_PORT = 53
 DIGEST = "@sha256:"
 DOCKERFILE = "Dockerfile"
 LOCK = "images.lock"
@@ -48,6 +53,7 @@ OFFICIAL = ("", "docker.io/", "docker.io/library/", "library/")
 def check_image(service: Service, written: Mapping[str, Any], where: Where, report: Report) -> None:
     """Refuse keys that contradict an image, and those of images elsewhere. ``written``: without what a part takes."""
     _check_build(service, where, report)
+    _check_targets(service, where, report)
     if service.image is None:
         _check_others(service, written, where, report)
         return
@@ -92,6 +98,17 @@ def _check_build(service: Service, where: Where, report: Report) -> None:
             report.refuse(where("build", key), "isn't possible with image", fix)
 
 
+def _check_targets(service: Service, where: Where, report: Report) -> None:
+    for number, (text, mount) in enumerate(zip(service.volumes, mounts(service), strict=True)):
+        if service.image is not None:
+            hides = is_mounted(mount.target) or mount.target.rstrip("/") == "/run"
+        else:
+            hides = mount.target == "/" or f"{mount.target}/".startswith(tuple(f"{one}/" for one in OF_HOST))
+        if hides:
+            what = f"{text!r} hides {mount.target}, which the host needs"
+            report.refuse(where("volumes", number), what, "choose another target, as in /srv/name")
+
+
 def _check_folders(service: Service, where: Where, report: Report) -> None:
     folders = {"volumes": [one.target for one in mounts(service)], "writable": service.writable}
     for key, paths in folders.items():
@@ -99,11 +116,18 @@ def _check_folders(service: Service, where: Where, report: Report) -> None:
             if not path.startswith("/"):
                 what = f"{shown(path)} is not a folder of the image"
                 report.refuse(where(key, number), what, "write an absolute path")
+    for path in service.files:
+        if not path.startswith("/"):
+            report.refuse(where("files", path), "is not a file of the image", "write an absolute path")
 
 
 def _check_others(service: Service, written: Mapping[str, Any], where: Where, report: Report) -> None:
-    if written.get("entrypoint"):
-        report.refuse(where("entrypoint"), "is possible only with image", "remove entrypoint")
+    for key in ("container_port", "entrypoint"):
+        if written.get(key):
+            report.refuse(where(key), "is possible only with image", f"remove {key}")
+    for target in service.files:
+        if target.startswith("/"):
+            report.refuse(where("files", target), "is not a path in the app's folder", "write it from there")
     for number, folder in enumerate(service.writable):
         if folder.startswith("/"):
             fix = "write a folder of the app, as in logs; or remove writable"
@@ -164,13 +188,16 @@ def image_app(service: Service, project_dir: str) -> dict[str, Any]:
     """Return what the controller fetches or builds, and what decides whether it can run."""
     image = service.image or ""
     is_tag = not is_path(image) and DIGEST not in image
+    files = {target[1:]: absolute(project_dir, path) for target, path in service.files.items()}
     return {
         "source_kind": "image",
         "source": absolute(project_dir, image) if is_path(image) else image,
+        **({"settings": {"files": files}} if files else {}),
         "image": {
             "writable": [*service.writable, *(volume.split(":")[1] for volume in service.volumes)],
             "has_command": service.command is not None,
             "uses_port": service.port is None
+            or service.container_port is not None
             or any("${PORT}" in value for value in service.environment.values()),
             **({"build": _build_options(service.build, project_dir)} if service.build else {}),
             **({"lock": absolute(project_dir, LOCK)} if is_tag else {}),
@@ -187,8 +214,19 @@ def _build_options(build: Build, project_dir: str) -> dict[str, Any]:
     return {key: value for key, value in options.items() if value}
 
 
-def image_view(service: Service) -> dict[str, Any]:
-    """Return what a host needs to know beside the image's own settings; nothing for other services."""
+def image_view(service: Service, local_ports: Iterable[int]) -> dict[str, Any]:
+    """Return what a host needs to know beside the image's own settings; nothing for other services.
+
+    `local_ports`: those of the platform that the service reaches on 127.0.0.1.
+    """
     if service.image is None:
         return {}
-    return {"image": {"entrypoint": service.entrypoint, "writable": service.writable}}
+    view: dict[str, Any] = {"entrypoint": service.entrypoint, "writable": service.writable}
+    if service.container_port:
+        declared = [destination(text) for text in service.connects if text != INTERNET]
+        own = [one.port for one in declared if one.port and IPv4Address("127.0.0.1") in one.network]
+        view |= {
+            "container_port": service.container_port,
+            "kept_ports": sorted({DNS_PORT, *local_ports, *own}),
+        }
+    return {"image": view}

@@ -15,8 +15,16 @@ from .schema import wrong
 from .secret_references import REFERENCE
 
 # Folders that the sandbox mounts, or that have files of the host.
-MOUNTED = ("/", "/dev", "/etc", "/opt/tandem", "/proc", "/run", "/sys", "/usr")
+MOUNTED = ("/", "/dev", "/etc", "/opt/tandem", "/proc", "/sys")
+ALWAYS_WRITABLE = ("/run", "/var/run", "/tmp", "/var/tmp")  # noqa: S108  # only compared
 NAME = re.compile(r"\w[\w.-]*", re.ASCII)  # of a stage or a build secret
+
+
+def is_mounted(path: str) -> bool:
+    """Return whether a mount at this path of an image would hide what the sandbox has there."""
+    return (path.rstrip("/") or "/") in MOUNTED or path.startswith(
+        ("/dev/", "/proc/", "/sys/", "/opt/tandem/")
+    )
 
 
 def _inner_folder(value: str) -> str:
@@ -25,7 +33,7 @@ def _inner_folder(value: str) -> str:
     if not re.fullmatch(r"/[^\s:%\\\"']*", value) or ".." in value.split("/"):
         raise wrong(f"{value!r} is not a folder of the image", "write an absolute path without spaces")
     value = value.rstrip("/") or "/"
-    if value in MOUNTED or value.startswith(("/dev/", "/proc/", "/sys/", "/opt/tandem/")):
+    if is_mounted(value):
         raise wrong(f"{value!r} can't be writable as a whole", "name the folder in which the program writes")
     return value
 

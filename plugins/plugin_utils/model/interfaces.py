@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import hashlib
+from typing import Any
 
 from .service import Service, backed_up
 from .service_names import has_same_user
@@ -21,6 +22,7 @@ LATER_KEYS = frozenset(
     {
         "allow_from",
         "connects",
+        "container_port",
         "isolated",
         "networks",
         "renamed_from",
@@ -29,6 +31,7 @@ LATER_KEYS = frozenset(
         "uploads",
     }
 )
+LATER_DATABASE_KEYS = {"as_owner": False, "others": [], "tls": True}  # with these values
 
 
 def interface(service: Service) -> str:
@@ -37,7 +40,11 @@ def interface(service: Service) -> str:
     `playbooks/deploy.yml` deploys a service alone only while this is the same.
     """
     unset = {key for key in LATER_KEYS if not getattr(service, key)}
-    others = service.model_dump_json(exclude={*OWN_KEYS, *unset}) + "".join(backed_up(service))
+    left_out: dict[str, Any] = dict.fromkeys((*OWN_KEYS, *unset), True)
+    left_out["database"] = {
+        key for key, value in LATER_DATABASE_KEYS.items() if getattr(service.database, key, value) == value
+    }
+    others = service.model_dump_json(exclude=left_out) + "".join(backed_up(service))
     # The firewall has rules for each Unix user, and the edges know the folders of uploads.
     others += "build" * bool(service.build and service.build.network) + "user" * has_same_user(service)
     others += "".join(service.volumes if service.uploads else ())

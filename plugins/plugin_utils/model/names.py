@@ -28,7 +28,8 @@ RELAY_SUFFIX = "-relay"  # of the process that sends a service's events
 # "svc-" + name must stay below the 32 characters of a Unix user; so every relay's name is allowed.
 PART_NAME_LENGTH = SERVICE_NAME_LENGTH + len(RELAY_SUFFIX)
 EVENT_NAME_LENGTH = 100  # names of queues have the service's and a site's beside it, in 255 bytes
-DATABASE_NAME_LENGTH = 57  # Postgres cuts identifiers at 63 bytes; "_owner" is appended
+LONGEST_IDENTIFIER = 63  # of Postgres, in bytes
+DATABASE_NAME_LENGTH = LONGEST_IDENTIFIER - len("_owner")
 
 # A service's unit is a template of its name, NAME@.service. A service of one of these names would replace a
 # unit of Debian's. `component.reserved_names` has those of the platform's components.

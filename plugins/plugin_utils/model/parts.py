@@ -31,13 +31,9 @@ INHERITED = (
     *("renamed_from", "working_dir", "writable"),
 )
 FROM_PARENT = frozenset({*INHERITED, "database", "environment"})  # the last two are merged
-OF_PARENT_ONLY = (
-    "extensions",
-    "init",
-    "init_command",
-    "migrate",
-    "name",
-)  # keys of the database that a part can't set
+# Keys of the database that a part can't set, and those that it takes over.
+OF_PARENT_ONLY = ("as_owner", "extensions", "init", "init_command", "migrate", "name", "others", "tls")
+OF_DATABASE = ("local_port", "name", "others", "pool", "tls")
 # Of other packages, so they have no command `relay`.
 TOOLS = frozenset(
     {"alembic", "daphne", "gunicorn", "hypercorn", "manage.py", "node", "python", "sh", "uvicorn"}
@@ -89,7 +85,7 @@ def completed_part(entry: Mapping[str, Any], parent_name: str, parent: Any) -> d
     if isinstance(database, Mapping):
         own = entry.get("database", {})
         if isinstance(own, Mapping):
-            kept = {key: database[key] for key in ("local_port", "name", "pool") if key in database}
+            kept = {key: database[key] for key in OF_DATABASE if key in database}
             name = {"name": kept.get("name") or _first_name(parent_name, parent).replace("-", "_")}
             result["database"] = (
                 kept | {key: value for key, value in own.items() if key not in OF_PARENT_ONLY} | name

@@ -30,8 +30,9 @@ def runtime_connections(service: Service, hosts: int, spare: bool = False) -> in
 
 
 def instance_connections(service: Service) -> int:
-    """Return the most connections of one instance: its pool, and one for the lease of a timer."""
-    return service.database.pool + service.takes_lease if service.database else 0
+    """Return the most connections of one instance: a pool for each database, and one for the lease of a timer."""
+    database = service.database
+    return database.pool * (1 + len(database.others)) + service.takes_lease if database else 0
 
 
 def exporter_connections(inventory: Inventory) -> int:

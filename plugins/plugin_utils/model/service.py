@@ -90,6 +90,28 @@ class Database(Strict):
             "host; see [Local ports](#local-ports-of-the-databases)."
         ),
     ] = False
+    tls: Annotated[
+        bool,
+        Field(
+            description="`false`, with `local_port`: for clients that can't be told about TLS or the platform's CA. "
+            "HAProxy on the same host encrypts their connections."
+        ),
+    ] = True
+    as_owner: Annotated[
+        bool,
+        Field(
+            description="`true`: the service acts as the owner, for programs that create their schema when they start. "
+            "It can then also drop it."
+        ),
+    ] = False
+    others: Annotated[
+        list[str],
+        Field(
+            default_factory=list,
+            description="Further databases with the same roles: `[cache, queue]` gives `NAME_cache` in "
+            "`CACHE_DATABASE_URL`, and `NAME_queue` in `QUEUE_DATABASE_URL`. Each has a `pool` of its own.",
+        ),
+    ]
     extensions: Annotated[
         list[Extension],
         Field(
@@ -117,6 +139,21 @@ class Database(Strict):
         Command | None,
         Field(description="A command that runs once, as the owner, after the first migration."),
     ] = None
+
+    @property
+    def other_names(self) -> dict[str, str]:
+        """The names of the further databases of a completed entry, by the variables with their addresses."""
+        return {f"{other.upper()}_DATABASE_URL": f"{self.name}_{other}" for other in self.others}
+
+    @field_validator("others")
+    @classmethod
+    def _others(cls, values: list[str]) -> list[str]:
+        for number, value in enumerate(values):
+            if not names.DATABASE_NAME.fullmatch(value) or value in values[:number]:
+                raise wrong(
+                    f"{value!r} can't name a further database", "use a-z, 0-9 and _, and each name once"
+                )
+        return values
 
     @field_validator("name")
     @classmethod
@@ -230,10 +267,10 @@ class Service(Strict):
         Field(description="The folder of the app in which commands start and Python's imports begin."),
     ] = None
     files: Annotated[
-        dict[InnerPath, ProjectPath],
+        dict[ServedFolder, ProjectPath],
         Field(
             default_factory=dict,
-            description="Files of the inventory's folder that each release gets, by their path in the app: "
+            description="Files of the inventory's folder that each release gets, by their path in the app or image: "
             "`{shop/local.py: settings/shop.py}`. All services of a host can read them, so they take secrets from "
             "variables.",
         ),
@@ -333,6 +370,14 @@ class Service(Strict):
             "([images.md](images.md))."
         ),
     ] = None
+    container_port: Annotated[
+        Annotated[int, Field(ge=1, le=HIGHEST_PORT)] | None,
+        Field(
+            description="The fixed port on which the program of an image listens, as in `80`. All instances can have "
+            "it; see [Ports](images.md#ports).",
+            json_schema_extra={"x-default": "none: it listens on `$PORT`"},
+        ),
+    ] = None
     entrypoint: Annotated[
         list[str] | None,
         Field(
@@ -345,7 +390,7 @@ class Service(Strict):
         Field(
             default_factory=list,
             description="Folders in which the program writes: of an image, as in `[/app/tmp]`, or of an app, as in "
-            "`[logs]`. They are empty at each start; for data, use `volumes`.",
+            "`[logs]`. What it writes is lost at each start; for data, use `volumes`.",
         ),
     ]
     part_of: Annotated[
@@ -592,7 +637,7 @@ class Service(Strict):
         Field(
             default_factory=list,
             description="`/host/path:/path:ro` or `:rw` (default). A target such as `media` is in the app's folder. "
-            "Targets that would hide system files are rejected. With `:rw,backup`, the folder is "
+            "Targets that would hide files of the host are rejected. With `:rw,backup`, the folder is "
             "[backed up](backups.md#volumes) every day.",
         ),
     ]

@@ -10,6 +10,7 @@ import itertools
 from ..problems import Report, did_you_mean, listing, shown
 from .catalog import Catalog
 from .inventory import Host, Inventory
+from .names import LONGEST_IDENTIFIER, is_reserved_database
 from .service import Secret, Service
 from .service_names import PLATFORM_COMPONENTS, owner_role, runtime_role, url_name
 
@@ -126,6 +127,20 @@ def check_databases(catalog: Catalog, report: Report) -> None:
                 "use one database per service; other services call the service",
             )
         owners |= dict.fromkeys(roles, name)
+    _check_other_databases(catalog, report)
+
+
+def _check_other_databases(catalog: Catalog, report: Report) -> None:
+    found = {name: one.database for name, one in catalog.services.items() if one.database and not one.part_of}
+    users = {database.name: name for name, database in found.items()}
+    for name, database in found.items():
+        for number, other in enumerate(database.other_names.values()):
+            where = catalog.where(name, "database", "others", number)
+            if users.setdefault(other, name) != name:
+                what = f"{shown(other)} is a database of service {users[other]}"
+                report.refuse(where, what, "choose another name")
+            elif len(other) > LONGEST_IDENTIFIER or is_reserved_database(other):
+                report.refuse(where, f"{shown(other)} is too long or reserved", "choose another name")
 
 
 def check_public_halves(catalog: Catalog, report: Report) -> None:

@@ -184,6 +184,7 @@ def replaceable_names(service: Service) -> list[str]:
         "CACHE_URL": service.valkey,
         "DATABASE_READ_URL": service.database and service.database.local_port,
         "DATABASE_URL": service.database,
+        **dict.fromkeys(service.database.other_names if service.database else (), True),
         **dict.fromkeys(REDIS_NAMES, service.redis),
     }
     return [name for name, value in present.items() if value]

@@ -17,14 +17,15 @@ import subprocess
 import tarfile
 import tempfile
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 from typing import Any
 
 from ...module_utils.services import layers
 from ...module_utils.services.releases import LAYER
+from ..model.image_values import ALWAYS_WRITABLE
 from . import children, dockerfiles, image_builds
 from .cache import Cache
 from .dockerfiles import Dockerfile
@@ -42,8 +43,6 @@ UNUSED_SECONDS = 30 * 24 * 3600
 LONGEST_CONTENTS = 1024**2
 LOWEST_PORT = 1024
 FIRST_REGISTRY = "docker.io"
-# Where a program writes by opening a link of the image, which is a socket of the journal under systemd.
-OUTPUTS = ("/dev/stdout", "/dev/stderr", "/proc/self/fd/1", "/proc/self/fd/2")
 
 
 class ImageError(Exception):
@@ -196,18 +195,13 @@ def read(folder: Path, cache: Cache, machine: str) -> Image:
     manifest = json.loads(blob(index["manifests"][0]).read_text(encoding="utf-8"))
     about = json.loads(blob(manifest["config"]).read_text(encoding="utf-8"))
     _check_platform(about, machine)
-    found: list[Wheel] = []
-    outputs: dict[str, str] = {}
-    for layer in manifest["layers"]:
-        wheel, names = _keep(blob(layer), cache)
-        found.append(wheel)
-        outputs |= names
+    found = [_keep(blob(layer), cache) for layer in manifest["layers"]]
     if sum(int(wheel.version) for wheel in found) > layers.MOST_BYTES:
         raise ImageError(
             f"the image has more than {layers.MOST_BYTES // 1024**3} GiB. Next: build it without what it needs "
             "only for the build"
         )
-    return Image(settings(about) | {"outputs": outputs}, tuple(found))
+    return Image(settings(about), tuple(found))
 
 
 def _check_platform(about: Mapping[str, Any], machine: str) -> None:
@@ -242,6 +236,7 @@ def settings(about: Mapping[str, Any]) -> dict[str, Any]:
         },
         "folder": folder,
         "stop_signal": stop_signal,
+        "user": str(config.get("User") or ""),
         "volumes": sorted(config.get("Volumes") or {}),
         "ports": sorted(int(re.split("[-/]", port)[0]) for port in config.get("ExposedPorts") or {}),
     }
@@ -261,8 +256,8 @@ def _signal(name: str) -> str:
     return names.get(name) or f"SIG{name.removeprefix('SIG')}"
 
 
-def _keep(blob: Path, cache: Cache) -> tuple[Wheel, dict[str, str]]:
-    """Put a layer into the cache; return it, and its links that lead to standard output."""
+def _keep(blob: Path, cache: Cache) -> Wheel:
+    """Put a layer into the cache, and return it."""
     known = cache.read("layers", blob.name)
     if known is None:
         known = _inspect(blob)
@@ -273,17 +268,13 @@ def _keep(blob: Path, cache: Cache) -> tuple[Wheel, dict[str, str]]:
     with suppress(FileExistsError):  # another image has the same layer
         os.link(blob, target)
     os.utime(target)
-    return wheel, dict(known["outputs"])
+    return wheel
 
 
 def _inspect(blob: Path) -> dict[str, Any]:
-    size, outputs = 0, {}
     try:
         with blob.open("rb") as stream, layers.opened(stream) as archive:
-            for entry in layers.entries(archive):
-                size += entry.member.size
-                if entry.kind == "link" and entry.target in OUTPUTS and not entry.path.startswith("dev/"):
-                    outputs[f"/{entry.path}"] = entry.target
+            return {"bytes": sum(entry.member.size for entry in layers.entries(archive))}
     except layers.LayerError as error:
         how = (
             "make the file and its hard link in one step"
@@ -291,34 +282,22 @@ def _inspect(blob: Path) -> dict[str, Any]:
             else "build the image again"
         )
         raise ImageError(f"a layer of the image can't be used: {error}. Next: {how}") from None
-    return {"bytes": size, "outputs": outputs}
 
 
 def check(image: Mapping[str, Any], entry: Mapping[str, Any]) -> None:
-    """Refuse an image that can't run as its catalog entry says. Raises `ImageError`.
+    """Refuse an image that can't run as its catalog entry says. Raises `ImageError` with all causes.
 
     `image`: its settings; `entry`: the paths that are `writable`, whether it has a command, and whether it `uses_port`.
     """
-    writable = entry.get("writable", [])
-    for folder in image["volumes"]:
-        if not _covered(folder, writable):
-            raise ImageError(
-                f"the image stores data in {folder}. Next: add it to `volumes`, or to `writable` if it may be lost at "
-                "each start"
-            )
-    for name, target in image["outputs"].items():
-        if not _covered(name, writable):
-            raise ImageError(
-                f"{name} of the image leads to {target}, which can't be opened under systemd. Next: log to standard "
-                f"output directly; if nothing writes there, add {name.rpartition('/')[0]} to `writable`"
-            )
+    writable = [*entry.get("writable", []), *ALWAYS_WRITABLE]
+    problems = [
+        f"the image stores data in {folder}. Next: add it to `volumes`, or to `writable` if it may be lost at "
+        "each start"
+        for folder in image["volumes"]
+        if not any(PurePosixPath(folder).is_relative_to(one) for one in writable)
+    ]
     ports = image["ports"]
     if ports and max(ports) < LOWEST_PORT and not entry.get("has_command") and not entry.get("uses_port"):
-        raise ImageError(
-            f"the image exposes port {ports[0]}, which services can't use. Next: let it listen on ${{PORT}}, in "
-            "`command` or by a variable, as in environment: {HTTP_PORT: '${PORT}'}"
-        )
-
-
-def _covered(path: str, folders: Sequence[str]) -> bool:
-    return any(path == folder or path.startswith(f"{folder}/") for folder in folders)
+        problems.append(f"the image exposes port {ports[0]}. Next: add  container_port: {ports[0]}")
+    if problems:
+        raise ImageError("\n".join(problems))

@@ -205,7 +205,8 @@ class Inputs:
     def migration_environment(self, credentials: Mapping[str, str]) -> dict[str, str]:
         """Return the environment of migrations, which work as the database's owner."""
         database = self.view["database"]
-        defaults = {**self.view["default_environment"], "DATABASE_URL": database["owner_url"]}
+        owners = {"DATABASE_URL": database["owner_url"], **database.get("other_owner_urls", {})}
+        defaults = {**self.view["default_environment"], **owners}
         defaults.pop("DATABASE_READ_URL", None)  # its role has another password
         return self._environment(defaults, credentials) | {"DATABASE_DSN": database["owner_dsn"]}
 
@@ -218,14 +219,14 @@ class Inputs:
             certificates = {"NODE_EXTRA_CA_CERTS": SYSTEM_CERTIFICATES} if "node" in runtimes else {}
             defaults = {"PATH": programs.search_path(self.release), **certificates, **defaults}
         defaults = {**header_limits(self.view, self.release), **defaults}
-        first = fixed(own, self.view["port"])
+        port = images.container_port(self.view) or self.view["port"]
+        first = fixed(own, port)
         files: dict[str, str] = {}
         for path, text in self.env_files.items():
             files |= parse_environment(text, path, first.get, {**defaults, **files})
         files = without_unknown_secrets(files, credentials)
-        return with_secrets(
-            with_database(combined(own, files, defaults, self.view["port"]), url), credentials
-        )
+        found = with_secrets(with_database(combined(own, files, defaults, port), url), credentials)
+        return images.environment(self.view, found) if self.image else found
 
     @property
     def supervised(self) -> bool:
@@ -263,7 +264,13 @@ class Inputs:
     def _measure(self) -> str | None:
         if not self.is_measured:
             return None
-        return exec_line(program(list(self.view["autoscale"]["measure"]), self.release, "command"))
+        words = program(list(self.view["autoscale"]["measure"]), self.release, "command")
+        return exec_line([*self._start, *words])
+
+    @property
+    def _start(self) -> list[str]:
+        """What precedes the command of a unit."""
+        return images.start(str(self.release["machine"])) if self.image else []
 
     @property
     def _release_folder(self) -> str:
@@ -290,7 +297,7 @@ class Inputs:
             "release": dict(self.release),
             "revision": revision,
             "after": after,
-            "start": exec_line(words),
+            "start": exec_line([*self._start, *words]),
             "shell": shell_line(words),
             "measure": self._measure(),
             "supervised": supervised.settings(str(self.view["restart"])),

@@ -13,8 +13,9 @@ from collections.abc import Iterable, Iterator
 from dataclasses import asdict, dataclass
 from typing import Any
 
+from ...module_utils.socket_hooks.rules import OWN_ADDRESSES, own_address
 from ..component import Component, Listener, Model
-from ..components.postgres import LOCAL_PORT, LOCAL_READ_PORT
+from ..components.postgres import LOCAL_PORT, LOCAL_READ_PORT, NODE_PORT, PLAIN_ADDRESS
 from ..components.vip import virtual_addresses
 from ..model.copy_rules import is_isolated
 from ..model.inventory import Host
@@ -91,12 +92,14 @@ def isolation_view(host: Host, model: Model) -> dict[str, Any]:
     ]
     guarded = parsed([*METADATA, *LOOPBACK, *platform])
     isolated = _isolated_users(model)
+    services = [model.catalog.services[name] for name in local_services(host, model.catalog, model.inventory)]
     return {
         "enforced": model.platform.firewall.isolation,
         "guarded": _by_version(guarded),
         "private": _by_version([*guarded, *parsed(PRIVATE)]),
         "free_ports": f"{FIRST_FREE_PORT}-{LAST_FREE_PORT}",
         "taken_ports": _taken(model),
+        **({"own_addresses": str(OWN_ADDRESSES)} if any(one.container_port for one in services) else {}),
         "services": [
             {
                 "user": user,
@@ -170,6 +173,9 @@ def _own(name: str, service: Service, model: Model) -> Iterator[Target]:
         yield Target(name, "", (Rule(ports=_range(service.ports), local=True),))
     if name in model.spare_ports:
         yield Target(name, "", (Rule(ports=str(model.spare_ports[name]), local=True),))
+    if service.container_port:
+        ports = [*service.ports, *filter(None, [model.spare_ports.get(name)])]
+        yield Target(name, "", (_to(map(own_address, ports)),))
 
 
 def _targets(model: Model) -> dict[str, Target]:
@@ -219,6 +225,8 @@ def _allowed(
         yield targets["postgres"]
     if service.database and service.database.local_port:
         yield targets["postgres (local port)"]
+    if service.database and not service.database.tls:
+        yield Target("postgres (local port)", "", (_to([PLAIN_ADDRESS], str(NODE_PORT)),))
     if service.uses_broker:
         yield targets["rabbitmq"]
     if service.valkey:

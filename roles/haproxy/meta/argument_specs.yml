@@ -307,6 +307,9 @@ argument_specs:
             description: Port that leads to the primary.
             type: int
             required: true
+          plain_address:
+            description: Another loopback address, for clients without TLS, whose connections HAProxy encrypts. The primary has the port of the nodes there.
+            type: str
           read_port:
             description: Port that leads to the standby, or to the primary while there is none.
             type: int

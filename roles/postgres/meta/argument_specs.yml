@@ -98,6 +98,14 @@ argument_specs:
             description: Role that may read and write rows of the owner's tables; its password is the secret C(postgres/<role>).
             type: str
             required: true
+          as_owner:
+            description: Whether the runtime role acts as the owner.
+            type: bool
+          behind_proxy:
+            description:
+              - Whether a proxy makes the TLS connection for the clients. They then send their password inside of it, because libpq refuses
+                SCRAM from a server that offers channel binding on a connection without TLS.
+            type: bool
           clients:
             description: Addresses (/32) from which both may connect.
             type: list

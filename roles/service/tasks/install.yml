@@ -8,13 +8,14 @@
 - name: Install the Debian packages of the services
   tandem.platform.packages:
     names: >-
-      {{ (service_list | map(attribute='packages', default=[]) | flatten + __service_release_packages + __service_lease_packages) | unique }}
+      {{ (service_list | map(attribute='packages', default=[]) | flatten + __service_release_packages + __service_own_packages) | unique }}
     policy_rc_d: 101
 
 - name: Install the releases
   tandem.platform.install_releases:
     releases: "{{ service_releases }}"
     services: "{{ __service_released }}"
+    socket_hooks: "{{ service_list | selectattr('image.container_port', 'defined') | map(attribute='name') | list }}"
 
 - name: Install supervisord where a service needs it
   ansible.builtin.include_tasks: supervisord.yml

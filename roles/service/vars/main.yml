@@ -5,9 +5,11 @@ __service_released: >-
      | map('select') | map('first') | unique }}
 
 # Leases and the record of migrations must not depend on the release's own driver: many releases have none.
-__service_lease_packages: >-
-  {{ ['python3-psycopg2'] if service_list | map(attribute='lease', default='') | select | list
-     or service_list | selectattr('database') | list else [] }}
+# The output of images goes through mawk.
+__service_own_packages: >-
+  {{ (['python3-psycopg2'] if service_list | map(attribute='lease', default='') | select | list
+     or service_list | selectattr('database') | list else [])
+     + (['mawk'] if service_list | selectattr('image', 'defined') | list else []) }}
 
 __service_release_packages: "{{ __service_released | map('extract', service_releases) | map(attribute='packages', default=[]) | flatten }}"
 

@@ -73,6 +73,12 @@ def test_archives_and_folders_are_found_in_the_project(web, image, source):
         ({"manager": "supervisord"}, "web.manager", "systemd runs images"),
         ({"publishes": ["web.x"]}, "web.publishes", "broker: own"),
         ({"entrypoint": []}, "web.entrypoint", "add command"),
+        ({"volumes": ["/srv/web:/proc/x"]}, "web.volumes[0]", "another target"),
+        ({"files": {"a.conf": "web/Dockerfile"}}, "web.files.a.conf", "absolute path"),
+        ({"port": None, "container_port": 80}, "web.container_port", "add port"),
+        ({"database": {"tls": False}}, "web.database.tls", "local_port"),
+        ({"database": {"others": ["a", "a"]}}, "web.database.others", "each name once"),
+        ({"database": {"name": "w" * 57, "others": ["longer"]}}, "web.database.others[0]", "another name"),
         ({"writable": ["/"]}, "web.writable[0]", "name the folder"),
         ({"writable": ["tmp"]}, "web.writable[0]", "absolute path"),
         ({"image": "images/wbe.tar"}, "web.image", "write images/web.tar"),
@@ -92,6 +98,47 @@ def test_archives_and_folders_are_found_in_the_project(web, image, source):
 )
 def test_refused_entries(web, changes, where, fix):
     assert fix in refused(web, **changes)[where]
+
+
+def test_volumes_and_files_are_anywhere_in_an_image(web):
+    web.services["web"] |= {
+        "volumes": ["/srv/web:/usr/src/app/files"],
+        "files": {"/etc/a.conf": "web/Dockerfile"},
+    }
+    assert web.platform_views["apps"][-1]["settings"] == {
+        "files": {"etc/a.conf": f"{PROJECT}/web/Dockerfile"}
+    }
+
+
+def test_a_container_port_keeps_the_local_ports_that_the_service_uses(web):
+    keys = {
+        "container_port": 80,
+        "database": {"local_port": True},
+        "connects": ["127.0.0.1:25", "192.0.2.1:26"],
+    }
+    web.services["web"] |= keys
+    host = web.platform_views["views"]["msk-app1"]
+    assert host["services"][-1]["image"]["kept_ports"] == [25, 53, 6432, 6433]
+    (rules,) = [one["rules"] for one in host["isolation"]["services"] if one["user"] == "svc-web"]
+    assert ["127.77.22.168/32"] in [rule["ipv4"] for rule in rules]
+    assert host["isolation"]["own_addresses"] == "127.77.0.0/16"
+
+
+def test_further_databases_without_tls(web):
+    web.services["web"]["database"] = {
+        "local_port": True,
+        "tls": False,
+        "others": ["queue"],
+        "as_owner": True,
+    }
+    web.services["web-jobs"] = {"part_of": "web", "command": ["bin/jobs"]}
+    found = web.platform_views
+    first, second = found["postgres"]["databases"][-2:]
+    assert second == first | {"name": "web_queue"} and first["as_owner"] and first["behind_proxy"]
+    jobs = found["views"]["msk-app1"]["services"][-1]
+    assert jobs["default_environment"]["QUEUE_DATABASE_URL"] == (
+        "postgresql://web:${secret:database_password}@127.0.0.3:5432/web_queue?sslmode=disable&application_name=web-jobs"
+    )
 
 
 def test_options_of_a_dockerfile(web):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import closing
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
@@ -39,10 +40,14 @@ def deploy(server: Server, monkeypatch: pytest.MonkeyPatch) -> Any:
         lambda port, database="postgres", user="postgres": server.dsn(database, user, password=PASSWORD),
     )
 
-    def run(password: str, temporary: str = "") -> list[str]:
+    def run(password: str, temporary: str = "", **keys: Any) -> list[str]:
         roles = ("shop_owner", "shop", "leases_owner", "tandem_leases", LEASE)
         given = {
-            "databases": [WANTED, {**LEASES, "members": {LEASE: 4}}],
+            "databases": [
+                WANTED | keys,
+                WANTED | keys | {"name": "shop_queue"},
+                {**LEASES, "members": {LEASE: 4}},
+            ],
             "absent": [],
             "passwords": dict.fromkeys(roles, password),
             "temporary_passwords": dict.fromkeys(roles, temporary),
@@ -59,6 +64,22 @@ def deploy(server: Server, monkeypatch: pytest.MonkeyPatch) -> Any:
 
 def log_in(server: Server, database: str, role: str, password: str) -> Any:
     return psycopg2.connect(server.dsn(database, role, password=password))
+
+
+def test_a_service_as_owner_creates_tables_that_belong_to_the_owner(server: Server, deploy: Any) -> None:
+    def create(role: str, password: str) -> str:
+        with closing(log_in(server, "shop_queue", role, password)) as session, session.cursor() as cursor:
+            cursor.execute("create table jobs (); select tableowner from pg_tables where tablename = 'jobs'")
+            return str(cursor.fetchall()[0][0])
+
+    deploy("old", "new", as_owner=True)
+    assert deploy("old", "new", as_owner=True) == []
+    assert create("shop", "old") == create("shop.next", "new") == "shop_owner"
+    deploy("old", "new")
+    assert deploy("old", "new") == []
+    for login in (("shop", "old"), ("shop.next", "new")):
+        with pytest.raises(psycopg2.errors.InsufficientPrivilege):
+            create(*login)
 
 
 def test_old_and_new_password_are_valid_together(server: Server, deploy: Any) -> None:

@@ -109,19 +109,19 @@ OUTPUT = member("var/log/nginx/error.log", tarfile.SYMTYPE, linkname="/dev/stder
             {"writable": ["/dat"]},
             "stores data in /data. Next: add it to `volumes`",
         ),
-        ({"ExposedPorts": {"80/tcp": {}}}, {}, "exposes port 80, which services can't use"),
-        ({}, {}, "/var/log/nginx/error.log of the image leads to /dev/stderr"),
+        ({"ExposedPorts": {"80/tcp": {}}}, {}, "exposes port 80. Next: add  container_port: 80"),
+        ({"Volumes": {"/a": {}, "/b": {}}}, {}, "at each start\nthe image stores data in /b"),
     ],
 )
 def test_images_that_can_not_run(world, config, entry, reason):
     with pytest.raises(ReleaseError) as refused:
-        world.make(layer({"a": "1"}, [] if config else [OUTPUT]), entry=entry, **config)
+        world.make(layer({"a": "1"}), entry=entry, **config)
     assert "shop: " in str(refused.value) and reason in str(refused.value)
 
 
 def test_what_the_entry_says_makes_it_possible(world):
-    entry = {"writable": ["/data", "/var/log"], "has_command": True}
-    config = {"Volumes": {"/data/x": {}}, "ExposedPorts": {"80/tcp": {}}}
+    entry = {"writable": ["/data"], "has_command": True}
+    config = {"Volumes": {"/data/x": {}, "/tmp": {}}, "ExposedPorts": {"80/tcp": {}}}
     assert world.make(layer({"a": "1"}, [OUTPUT]), entry=entry, **config).built
 
 
@@ -186,6 +186,7 @@ SETTINGS = images.settings(
 )
 RELEASE = {"service": "shop", "id": "abc123", "machine": "x86_64", "scripts": {}, "image": SETTINGS}
 HOST = revision_images.HOST
+START = " ".join(revision_images.start("x86_64"))
 OWN = {"entrypoint": None, "writable": ["/app/tmp"]}
 TIMER = {"calendar": "daily", "run_on": "every_host", "missed": "skip", "timeout_s": 5}
 
@@ -212,7 +213,7 @@ def unit(template, **changes):
     ],
 )
 def test_entrypoint_and_command_are_combined_as_in_compose(changes, start):
-    assert f"ExecStart={start}" in unit("service.unit.j2", **changes)
+    assert f"ExecStart={START} {start}" in unit("service.unit.j2", **changes)
 
 
 def test_a_service_runs_in_its_image_with_the_sandbox():
@@ -249,18 +250,17 @@ def test_words_and_variables_of_an_image_stay_what_they_are():
     config = {"Cmd": ["/run\nUser=root", "%n"], "Env": ["PATH=/bin:/x\nUser=root", "A\nB=1", "C=1\nD=2"]}
     hostile = RELEASE | {"image": images.settings({"config": config})}
     context = inputs(release=hostile, wsgi=None, image=OWN).context("rev")
-    assert context["start"] == '"/run\\nUser=root" %%n' and context["image"]["path"] == "/bin"
+    assert context["start"] == f'{START} "/run\\nUser=root" %%n' and context["image"]["path"] == "/bin"
     assert set(hostile["image"]["environment"]) == {"PATH", "C"}
 
 
 def test_commands_are_found_in_the_image():
     own = "\n".join(unit("command.unit.j2"))
-    start = " ".join(revision_images.host_program("/usr/bin/env", "x86_64"))
-    assert f'ExecStart={start} ./bin/rails "console"' in command.unit_text(
+    assert f'ExecStart={START} ./bin/rails "console"' in command.unit_text(
         "shop", own, ["./bin/rails", "console"], None, 60
     )
     words = command.terminal_words(own, ["./bin/rails", "console"])
-    assert words[words.index("--") + 1 :] == [*start.split(), "./bin/rails", "console"]
+    assert words[words.index("--") + 1 :] == [*START.split(), "./bin/rails", "console"]
 
 
 def test_a_timer_starts_the_command_of_the_image():
@@ -272,6 +272,25 @@ def test_a_timer_starts_the_command_of_the_image():
     assert "KillMode=mixed" in lines
     (start,) = [line for line in lines if line.startswith("ExecStart=")]
     assert start.endswith("timer_runner /etc/tandem/services/users/revisions/rev/timer.json")
+
+
+def test_a_container_port_is_the_port_of_all_instances():
+    changes = {
+        "name": "my-shop",
+        "image": OWN | {"container_port": 80, "kept_ports": [53, 6432]},
+        "isolated": True,
+    }
+    lines = unit("service.unit.j2", **changes)
+    assert {r"Requires=tandem-ports@my\x2dshop-%i.service", r"Slice=system-my\x2dshop-%i.slice"} <= set(lines)
+    assert "Environment=TANDEM_CONTAINER_PORT=80 TANDEM_KEPT_PORTS=53,6432" in lines
+    assert not any("instance-%i" in line or "SocketBind" in line for line in lines)
+    found = inputs(release=RELEASE, **changes, environment={"HTTP_PORT": "${PORT}"}).environment()
+    assert (found["PORT"], found["HTTP_PORT"]) == ("80", "80")
+
+
+def test_folders_between_two_mounts_are_writable():
+    found = revision_images.writable(["/app", "/data/tmp/a"], ["/app/public/a/uploads", "/data"])
+    assert found == ["/app", "/app/public", "/app/public/a", "/data/tmp/a", "/run"]
 
 
 def test_variables_of_the_platform_and_the_catalog_win():

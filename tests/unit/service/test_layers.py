@@ -134,7 +134,8 @@ def test_the_root_of_a_service_has_mount_points_and_links_to_the_host(tmp_path):
         ),
     )
     layers.complete(root)
-    assert (root / "etc/passwd").readlink() == Path("/opt/tandem/host/etc/passwd")
+    assert (root / "etc/passwd").readlink() == Path("/run/tandem/passwd")
+    assert (root / "etc/hosts").readlink() == Path("/opt/tandem/host/etc/hosts")
     assert (outside / "passwd").read_text() == "the host's" and len(list(outside.iterdir())) == 1
     assert (root / "usr/share/zoneinfo/UTC").is_file()
     assert (root / "etc/ssl/certs/ca-certificates.crt").is_symlink()

@@ -1,0 +1,3 @@
+class Job < ActiveRecord::Base
+  establish_connection :queue
+end

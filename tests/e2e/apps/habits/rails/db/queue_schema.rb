@@ -1,0 +1,3 @@
+ActiveRecord::Schema[7.2].define(version: 1) do
+  create_table "jobs", force: :cascade
+end
