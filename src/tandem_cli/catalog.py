@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator, Mapping
+import re
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -25,6 +26,32 @@ class Loader(yaml.SafeLoader):
 
 
 Loader.add_multi_constructor("!", lambda *_: None)
+
+
+class Text(str):
+    """A text that Ansible must not take for a template."""
+
+
+class Dumper(yaml.SafeDumper):
+    """Writes each text on one line."""
+
+    def represent_text(self, text: str) -> yaml.ScalarNode:
+        """Return the node of a text."""
+        tag = "!unsafe" if isinstance(text, Text) else "tag:yaml.org,2002:str"
+        return self.represent_scalar(tag, str(text), style=None if text.isprintable() else '"')
+
+
+Dumper.add_representer(str, Dumper.represent_text)
+Dumper.add_representer(Text, Dumper.represent_text)
+
+
+def as_written(value: Any) -> Any:
+    """Return a value of another program's file, in which Ansible sees no templates."""
+    if isinstance(value, dict):
+        return {key: as_written(item) for key, item in value.items()}
+    if isinstance(value, list):
+        return [as_written(item) for item in value]
+    return Text(value) if isinstance(value, str) and re.search(r"\{[{%#]", value) else value
 
 
 def read(text: str) -> dict[str, dict[str, Any]]:
@@ -84,8 +111,13 @@ def new_entry(
     entries = {name: keys} | {
         f"{name}-{end}": {"part_of": name, **part} for end, part in application.parts.items()
     }
-    blocks = [[f"{one}:", *lines(filled(own, name, public_name))] for one, own in entries.items()]
-    blocks[0] += [f"{INDENT}# {MARK}: {filled(text, name, public_name)}" for text in undecided]
+    return entries_text(filled(entries, name, public_name), filled(undecided, name, public_name))
+
+
+def entries_text(entries: Services, undecided: Iterable[str]) -> str:
+    """Return a service and its parts as YAML, with a comment for each thing that the user has to decide."""
+    blocks = [[f"{name}:", *lines(keys)] for name, keys in entries.items()]
+    blocks[0] += [f"{INDENT}# {MARK}: {' '.join(text.split())}" for text in undecided]
     return "".join(f"{line}\n" for block in blocks for line in block)
 
 
@@ -103,9 +135,9 @@ def filled(value: Any, service: str, public_name: str = ANY_NAME) -> Any:
 def lines(keys: Mapping[str, Any]) -> Iterator[str]:
     """Return the lines of an entry; mappings that people will extend have a line for each key."""
     for key, value in keys.items():
-        if key in ("build", "environment"):
+        if key in ("build", "environment", "files") and len(value) > (key == "files"):
             yield f"{INDENT}{key}:"
-            yield from (f"{INDENT * 2}{inner}: {flow(item)}" for inner, item in value.items())
+            yield from (f"{INDENT * 2}{flow(inner)}: {flow(item)}" for inner, item in value.items())
         else:
             yield f"{INDENT}{key}: {flow(value)}{comment(key, keys)}"
 
@@ -127,7 +159,9 @@ def place(application: Application, name: str, services: Services, hostname: str
 
 def flow(value: Any) -> str:
     """Return a value as YAML on one line."""
-    text = yaml.safe_dump(value, default_flow_style=True, width=10_000, allow_unicode=True, sort_keys=False)
+    text = yaml.dump(
+        value, Dumper=Dumper, default_flow_style=True, width=2**30, allow_unicode=True, sort_keys=False
+    )
     return text.removesuffix("...\n").strip()
 
 
@@ -142,11 +176,11 @@ def comment(key: str, keys: Mapping[str, Any]) -> str:
     }.get(key, "")
     if key == "database" and "${database:" in str(keys.get("environment")):
         text = "its address is in `environment`"
-    if key == "database" and "migrate" not in keys[key]:
+    if key == "database" and not keys[key].keys() & {"as_owner", "migrate"}:
         text += "; add `migrate`, the command that creates the tables"
     if key == "health" and keys[key] == "tcp":
         text = "better: a page that returns 200 when it can process requests"
-    if key == "command" and not keys.keys() & {"port", "part_of"}:
+    if key == "command" and not keys.keys() & {"image", "port", "part_of"}:
         text = "without `port` and `routes`: no web application was found"
     return text and f"  # {text}"
 

@@ -6,7 +6,7 @@ import contextlib
 import os
 import re
 import sys
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -17,6 +17,7 @@ import yaml
 from tandem_cli import catalog
 from tandem_cli.addressing import address_variables, private_network
 from tandem_cli.application import Application, NotLocked, NotReady
+from tandem_cli.compose.writing import Import
 from tandem_cli.hosts import Server, addresses, choose_observability, hosts_text, servers_of
 from tandem_cli.inventory import HOSTS, NO_OBSERVABILITY, PLATFORM, Answers, firewall, ssh_user, write_files
 from tandem_cli.locks import lock_packages
@@ -80,6 +81,18 @@ def read_all(
         return [found for app in apps if (found := application(app, folder, groups))]
     except click.UsageError as error:
         raise click.ClickException(f"{error.message}\nThen run the same command again.") from None
+
+
+def read_compose(
+    files: Sequence[Path], profiles: Sequence[str], folder: Path, hostname: str | None, has_apps: bool
+) -> Import | None:
+    """Read the Compose project that options name, before any file is written."""
+    if (files and has_apps) or (profiles and not files):
+        raise click.UsageError("--profile needs --compose, which can't be combined with --app.")
+    found = Import(files, profiles, folder, hostname or "") if files else None
+    if found:
+        found.read({})
+    return found
 
 
 def on_terminal() -> bool:
@@ -153,41 +166,54 @@ def write_own_files(application: Application, name: str, folder: Path) -> None:
             click.echo(f"Created {file}")
 
 
-def add_to_catalog(folder: Path, applications: list[Application], hostname: str = "") -> None:
-    """Add the applications to the file with `services`, which is created if there is none."""
+def application_entries(
+    applications: list[Application], folder: Path, name: str, hostname: str, known: catalog.Services
+) -> Iterator[str]:
+    """Return the entries of the applications that a catalog lacks, and write their files. `name`: the public one."""
+    for one in applications:
+        if entry := catalog.new_entry(one, known, folder, name, hostname):
+            write_own_files(one, catalog.new_name(one, known), folder)
+            yield entry
+            known = {**known, **catalog.read(catalog.add(EMPTY_CATALOG, entry))}
+            if (one.path / ".env").is_file() and "static" not in one.keys:
+                path = os.path.relpath(one.path / ".env", folder)
+                click.echo(
+                    f"Releases are without {one.path / '.env'}. If the service needs it, add  env_file: {path}  to its "
+                    "entry"
+                )
+
+
+def add_to_catalog(
+    folder: Path, applications: list[Application], hostname: str = "", compose: Import | None = None
+) -> None:
+    """Add applications or a Compose project to the file with `services`, which is created if there is none."""
     files = sorted((folder / "inventory").rglob("*.y*ml"))
     with_services = [file for file in files if re.search(r"(?m)^\ufeff?services:", read_yaml(file))]
     file = (with_services or [folder / CATALOG])[-1]  # Ansible uses the last one
     text = before = read_yaml(file) if file.exists() else ""
     text = text or EMPTY_CATALOG
-    added, name = [], public_name(files)
-    for one in applications:
-        entry = ""
-        try:
-            if entry := catalog.new_entry(one, catalog.read(text), folder, name, hostname):
-                write_own_files(one, catalog.new_name(one, catalog.read(text)), folder)
-                text = catalog.add(text, entry)
-        except yaml.YAMLError as error:
-            raise click.ClickException(f"Correct {file}: {error}") from None
-        except ValueError as error:
-            raise click.ClickException(
-                f"Add this entry to {file} yourself, because {error}:\n\n{entry}"
-            ) from None
-        added.append(entry)
+    entries = (
+        compose.entries
+        if compose
+        else partial(application_entries, applications, folder, public_name(files), hostname)
+    )
+    try:
+        added = list(entries(catalog.read(text))) if compose or applications else []
+        for entry in added:
+            text = catalog.add(text, entry)
+    except yaml.YAMLError as error:
+        raise click.ClickException(f"Correct {file}: {error}") from None
+    except ValueError as error:
+        raise click.ClickException(
+            f"Add this entry to {file} yourself, because {error}:\n\n{''.join(added)}"
+        ) from None
     if text != before:
         line_end = "\r\n" if file.exists() and b"\r\n" in file.read_bytes() else "\n"
         file.write_text(text, encoding="utf-8", newline=line_end)
-    if any(added):
+    if added:
         click.echo(f"Added to {file}:\n\n{''.join(added)}")
-    if any(f"# {catalog.MARK}: " in entry for entry in added):
+    if any(f"# {catalog.MARK}: " in entry for entry in added) and not compose:
         click.echo(f"Before you deploy, decide what the lines with {catalog.MARK} say.")
-    for one, entry in zip(applications, added, strict=True):
-        variables = one.path / ".env"
-        if entry and variables.is_file() and "static" not in one.keys:
-            path = os.path.relpath(variables, folder)
-            click.echo(
-                f"Releases are without {variables}. If the service needs it, add  env_file: {path}  to its entry"
-            )
 
 
 def count_datacenters(hosts: str, wanted: int | None) -> int:
@@ -207,15 +233,25 @@ def with_observability(file: Path, servers: Mapping[str, Server | None]) -> bool
     return choose_observability(dict(list(servers.items())[:2]), file)
 
 
-def examine(folder: Path, options: dict[str, Any]) -> int:
-    """Run `tandem doctor`, and return its exit code. Without an ansible.cfg here, that of `folder` counts."""
-    inventory = [str(folder.resolve() / "inventory")]
+@contextlib.contextmanager
+def in_project(folder: Path) -> Iterator[Path]:
+    """Return the inventory for playbooks that connect. Without an ansible.cfg here, that of `folder` counts."""
+    inventory = folder.resolve() / "inventory"
     with contextlib.chdir("." if Path("ansible.cfg").exists() else folder):
-        return execute("doctor", {**options, "inventory": inventory}, plays=False)
+        yield inventory
 
 
-def check(folder: Path, servers: Mapping[str, Server | None]) -> None:
-    """Validate the inventory, and examine the servers that were named, if they answer. Exits if it is invalid."""
+def examine(folder: Path, options: dict[str, Any]) -> int:
+    """Run `tandem doctor`, and return its exit code."""
+    with in_project(folder) as inventory:
+        return execute("doctor", {**options, "inventory": [str(inventory)]}, plays=False)
+
+
+def check(folder: Path, servers: Mapping[str, Server | None], compose: Import | None = None) -> None:
+    """Validate the inventory, and examine the servers that were named, if they answer. Exits if it is invalid.
+
+    Between the two, it stores the secrets of a Compose project, and says what is left out of it.
+    """
     options = {
         "inventory": [str(folder / "inventory")],
         "check": False,
@@ -223,7 +259,14 @@ def check(folder: Path, servers: Mapping[str, Server | None]) -> None:
         "verbose": 0,
         "extra_vars": [],
     }
-    if code := execute("validate", options, plays=False):
+    code = execute("validate", options, plays=False)
+    if compose:
+        with in_project(folder) as inventory:
+            code = code or compose.store_secrets(
+                {**options, "inventory": [str(inventory)]}, inventory / ".secrets"
+            )
+        click.echo(compose.report())
+    if code:
         click.echo("Next: correct this, then run the same command again", err=True)
         sys.exit(code)
     enter = "" if folder.resolve() == Path.cwd() else f"cd {folder}, and "
@@ -268,6 +311,14 @@ def check(folder: Path, servers: Mapping[str, Server | None]) -> None:
     help="Folder of an application, or a program; can be repeated. Empty: none yet.",
 )
 @click.option(
+    "--compose",
+    "compose_files",
+    multiple=True,
+    type=click.Path(path_type=Path),
+    help="Instead of --app: a Compose file, or its folder. Repeat it for files that override the first one.",
+)
+@click.option("--profile", "profiles", multiple=True, help="A profile of the Compose file; can be repeated.")
+@click.option(
     "--hostname",
     callback=optional(domain_name),
     help="A name of its own for the application, such as wiki.example.org; default: a path at the public name.",
@@ -297,13 +348,16 @@ def new(
     datacenters: int | None,
     observability: bool | None,
     apps: tuple[str, ...],
+    compose_files: tuple[Path, ...],
+    profiles: tuple[str, ...],
     hostname: str | None,
     groups: tuple[str, ...],
     operators: str | None,
     user: str | None,
 ) -> None:
     """Create an inventory and a service catalog in FOLDER, or add applications to them, and validate them."""
-    applications = read_all(apps, folder, groups or None, hostname)
+    compose = read_compose(compose_files, profiles, folder, hostname, bool(apps))
+    applications = [] if compose else read_all(apps, folder, groups or None, hostname)
     if not (folder / HOSTS).exists() or not (folder / PLATFORM).exists():
         name = name or click.prompt("Public name of your services", value_proc=domain_name)
         hosts = hosts or click.prompt(
@@ -316,7 +370,7 @@ def new(
             operators = ask_operators(hosts)
         elif operators:
             warn_if_outside(operators, hosts)
-        if not apps:
+        if not apps and not compose:
             question = "Folder of your first application (empty: none yet)"
             read = partial(application, folder=folder, groups=groups or None)
             found = click.prompt(question, default="", show_default=False, value_proc=read)
@@ -340,7 +394,7 @@ def new(
             write_files(folder, answers)
         else:
             write_files(folder)
-        add_to_catalog(folder, applications, hostname or "")
+        add_to_catalog(folder, applications, hostname or "", compose)
     except OSError as error:
         raise click.ClickException(f"{error.filename}: {error.strerror}") from None
-    check(folder, servers)
+    check(folder, servers, compose)

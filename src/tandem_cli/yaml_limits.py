@@ -47,7 +47,7 @@ def errors(inventory: Iterable[Path]) -> Iterator[str]:
     """Return the first place beyond a limit in each file, as PATH:LINE: error. Ansible reports all other errors."""
     for path in sorted({path for source in inventory for path in _files(source)}):
         with suppress(OSError, yaml.YAMLError):
-            if found := _beyond_limit(path.read_bytes()):
+            if found := beyond_limit(path.read_bytes()):
                 yield f"{os.path.relpath(path)}:{found[0]}: {found[1]}. Nothing was changed."
 
 
@@ -59,7 +59,7 @@ def _files(source: Path) -> Iterator[Path]:
     )
 
 
-def _beyond_limit(content: bytes) -> tuple[int, str] | None:
+def beyond_limit(content: bytes) -> tuple[int, str] | None:
     """Return the first line beyond a limit, and what to do. Builds no value. Raises yaml.YAMLError."""
     anchors: dict[str | None, Node] = {}
     parents = [Node(0, 0, False)]

@@ -11,7 +11,7 @@ from urllib.parse import urlencode
 import pytest
 
 from tests.support import gallery, projects
-from tests.support.controller import Controller, clone
+from tests.support.controller import first_platform
 from tests.support.gallery import YEAR, browser, change
 from tests.support.hosts import EDGES
 
@@ -68,18 +68,9 @@ cat ca.pem
 @pytest.fixture(scope="module")
 def user(lab, tmp_path_factory):
     """A computer with an inventory for a bare host, without services."""
-    lab.reset(HOST)
-    folder, env = tmp_path_factory.mktemp("a"), lab.env()
-    address = env["hosts"][HOST]["address"]
-    with Controller(folder / "ann") as user:
-        user.install(clone(folder / "tandem"))
+    with first_platform(lab, tmp_path_factory.mktemp("a")) as user:
         user.run("pip", "install", "uv")
-        user.add_key(env["ssh"]["key"], env["ssh"]["user"], [address])
-        options = ["--hosts", address, "--user", env["ssh"]["user"], "--operators", "", "--no-observability"]
-        user.tandem("new", "shop", "--name", "shop.example.org", "--app", "", *options)
-        user.folder = user.home / "shop"
         yield user
-    lab.reset(HOST)
 
 
 def generate(user, *command):

@@ -9,11 +9,14 @@ import shlex
 import subprocess
 import tempfile
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+from lab import Lab
 from tests.support.code_blocks import code_blocks
+from tests.support.hosts import EDGES
 from tests.support.playbook import RECAP, ROOT, Run
 from tests.support.terminal import converse
 
@@ -208,3 +211,18 @@ class Controller:
     def tandem(self, *arguments: str, check: bool = True, input: str | None = None) -> Command:
         """Run the command `tandem`, as `run` does."""
         return self.run("tandem", *arguments, check=check, input=input)
+
+
+@contextmanager
+def first_platform(lab: Lab, folder: Path, *further: str) -> Iterator[Controller]:
+    """Return a computer with an inventory for a bare host, without services. It logs in to `further`, too."""
+    lab.reset(EDGES[0])
+    ssh, address = lab.env()["ssh"], lab.env()["hosts"][EDGES[0]]["address"]
+    with Controller(folder / "ann") as user:
+        user.install(clone(folder / "tandem"))
+        user.add_key(ssh["key"], ssh["user"], [address, *further])
+        options = ["--hosts", address, "--user", ssh["user"], "--operators", "", "--no-observability"]
+        user.tandem("new", "shop", "--name", "shop.example.org", "--app", "", *options)
+        user.folder = user.home / "shop"
+        yield user
+    lab.reset(EDGES[0])

@@ -377,8 +377,10 @@ def test_sqlalchemy_has_the_driver_of_its_version(packages, missing):
 
 
 RAILS = {
-    "Dockerfile": "FROM ruby AS base\nWORKDIR /rails\n",
-    "Gemfile": 'gem "rails", "~> 8.0"\n',
+    "Dockerfile": "FROM ruby AS base\nWORKDIR /rails\nFROM base AS build\nEXPOSE 1\nFROM base\nEXPOSE 80\n",
+    "Gemfile": 'gem "rails", "~> 8.0"\ngem "pg"\n',
+    "config/routes.rb": 'get "up" => "rails/health#show"',
+    "config/database.yml": "test:\n  a:\nproduction:\n  primary: &p\n    pool: 1\n  cache:\n    <<: *p\n  queue:\n",
     "package.json": "{}",
 }
 
@@ -389,16 +391,28 @@ RAILS = {
         (
             RAILS,
             {
-                "command": ["./bin/rails", "server", "-b", "127.0.0.1", "-p", "${PORT}"],
+                "container_port": 80,
+                "health": "/up",
+                "secrets": ["secret_key_base"],
+                "environment": {"SECRET_KEY_BASE": "${secret:secret_key_base}"},
+                "volumes": ["/srv/@SERVICE@-rails-storage:/rails/storage:rw,backup"],
                 "writable": ["/rails/log", "/rails/tmp"],
-                "database": {"migrate": ["./bin/rails", "db:migrate"]},
+                "database": {"local_port": True, "as_owner": True, "others": ["cache", "queue"]}
+                | {"migrate": ["./bin/rails", "db:prepare"]},
             },
         ),
         (
             {"Dockerfile": "FROM x", "mix.exs": "", "config/runtime.exs": 'env!("DATABASE_URL")'},
-            {"database": {}},
+            {"database": {"local_port": True, "tls": False, "as_owner": True}},
         ),
-        ({"Dockerfile": "FROM x", "main.c": ""}, {}),
+        (
+            {"Dockerfile": 'ARG B=nginx\nFROM $B:1\n# EXPOSE 1\nVOLUME ["/tmp", \\\n "/data"]', "main.c": ""},
+            {
+                "container_port": 80,
+                "writable": ["/etc/nginx/conf.d", "/var/cache/nginx"],
+                "volumes": ["/srv/@SERVICE@-data:/data:rw,backup"],
+            },
+        ),
     ],
 )
 def test_a_folder_with_a_dockerfile(project, files, keys):

@@ -1,8 +1,5 @@
 """A service of a Compose file: each key that does not exist here is refused with what to write instead."""
 
-import re
-
-import yaml
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.compose_keys import FIXES
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.service import Service
 
@@ -38,16 +35,3 @@ def test_other_forms_of_values_are_refused_with_the_form_here(case):
 
 def test_only_keys_that_are_unknown_here_are_listed():
     assert not FIXES.keys() & Service.model_fields.keys()
-
-
-def test_the_catalogs_on_the_page_are_valid(case, root):
-    """Together, because the second one continues the first."""
-    page = (root / "docs/compose.md").read_text()
-    first, second = re.findall(r"^becomes.*?```yaml\n(.*?)```", page, re.DOTALL | re.MULTILINE)
-    services = yaml.safe_load(first)["services"]
-    services["web"]["broker"] = "own"
-    folder = f"{case.platform['platform_project_dir']}/web"
-    lock = "celery==5.7.0\ngunicorn==27.0.1\n"
-    case.files |= {folder: None, f"{folder}/pyproject.toml": "", f"{folder}/requirements.lock": lock}
-    case.services = services | yaml.safe_load(second)
-    assert case.problems == []

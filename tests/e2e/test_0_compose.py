@@ -1,0 +1,74 @@
+"""A Compose project moves to a bare host with the commands that `tandem new --compose` prints.
+
+The lab has no Docker. Postgres and Valkey run on `world` instead, and a script in the place of `docker` leads there.
+"""
+
+import shutil
+import time
+
+import pytest
+
+from tests.support import image_base
+from tests.support.controller import first_platform
+from tests.support.gallery import browser
+from tests.support.playbook import ROOT
+
+pytestmark = pytest.mark.full
+
+OLD_SERVER = """
+apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends postgresql valkey-server
+systemctl start postgresql valkey-server
+sudo -u postgres psql -c 'create database notes' -c '\\c notes' -c "create table notes as select 'of Postgres' as text"
+valkey-cli -n 2 rpush jobs upload
+"""
+DOCKER = """#!/bin/sh
+set -eu
+test -f "$COMPOSE_FILE"
+case "$*" in
+  "compose stop web worker") ;;
+  "compose exec -T db "*) shift 4; ssh {old} sudo -u postgres "$@" ;;
+  "compose exec queue "*) shift 3; ssh {old} "$@" ;;
+  "compose cp queue:/data/dump.rdb "*) ssh {old} sudo cat /var/lib/valkey/dump.rdb >"$4" ;;
+  "compose cp "*:/app/uploads/.*) mkdir "$4"; printf 'of the volume' >"$4/upload" ;;
+  *) exit 2 ;;
+esac
+"""
+
+
+@pytest.fixture(scope="module")
+def user(lab, tmp_path_factory):
+    env = lab.env()
+    old = env["hosts"]["world"]["address"]
+    lab.run("world", ["bash", "-ec", OLD_SERVER], timeout=600, check=True)
+    with first_platform(lab, tmp_path_factory.mktemp("c"), old) as user:
+        (user.home / "bin/docker").write_text(DOCKER.format(old=f"{env['ssh']['user']}@{old}"))
+        (user.home / "bin/docker").chmod(0o755)
+        (user.home / "storage.conf").write_text(
+            f'[storage]\ndriver = "overlay"\ngraphroot = "{user.home}/graph"\nrunroot = "{user.home}/run"\n'
+        )
+        user.environment["CONTAINERS_STORAGE_CONF"] = str(user.home / "storage.conf")
+        project = shutil.copytree(ROOT / "tests/e2e/apps/compose", user.home / "notes")
+        (project / "debian.tar.gz").write_bytes(image_base.layer(("python3-psycopg2", "python3-redis")))
+        yield user
+    lab.reset("world")
+
+
+def test_the_printed_commands_move_the_data(lab, user):
+    shown = user.tandem("new", ".", "--compose", "../notes").shown
+    print(shown)
+    assert "Before you deploy" not in shown
+    commands = shown.partition("instead of the first deployment:\n")[2].partition("\n\n")[0]
+    print(user.run("bash", "-ec", f"export LC_ALL=C.UTF-8\n{commands}", input="y\n").shown)
+    client, deadline = browser(lab, user), time.monotonic() + 60
+    expected = [["of Postgres", "of the volume"], "{{ notes }}", "the key of the old server"]
+    while (found := client.ask("GET", "/").json()) != expected:
+        assert time.monotonic() < deadline, found
+        time.sleep(2)
+
+
+def test_the_next_deployments_need_no_dump(lab, user):
+    (user.folder / "web.dump").unlink()
+    user.tandem("deploy")
+    again = user.tandem("deploy")
+    assert not again.hosts_changed, again.changed_tasks()
+    assert len(browser(lab, user).ask("GET", "/").json()[0]) == 2
