@@ -141,7 +141,8 @@ def test_dns_challenges(lab, deploy, authority, acme, name, await_certificates):
         # It fails because of the refused name, after it has requested all others.
         done = lab.run(EDGES[0], f"rm /var/lib/tandem-acme/requested; systemctl start {UNIT}", timeout=300)
         assert done.returncode == 1
-        assert shown(authority, name)[EDGES[0]] != before[EDGES[0]]
+        # NGINX's new workers start after its reload has returned.
+        await_certificates(name, besides={EDGES[0]: before[EDGES[0]]}, seconds=20)
     finally:
         lab.resolver()
 
