@@ -157,7 +157,8 @@ def check(units: list[Wanted]) -> None:
 def show(names: list[str], systemctl: Systemctl = run) -> dict[str, Found]:
     """Return the state of each unit in systemd, with one call (templates: one more).
 
-    A timer is also stale if the file of its service has changed.
+    A timer is also stale if the file of its service has changed, or if systemd remembers that service as missing: it
+    keeps a unit that had failed before its file was removed.
     """
     found: dict[str, Found] = {}
     templates = [name for name in names if "@." in name]
@@ -172,7 +173,8 @@ def show(names: list[str], systemctl: Systemctl = run) -> dict[str, Found]:
             raise UnitError(f"systemd did not return the state of {', '.join(others)}: {said}")
         found.update({name: _parse(block) for name, block in zip(others, blocks, strict=True)})
         for timer, service in services.items():
-            if found[service].stale:
+            is_missing = found[service].load == "not-found" and found[timer].load == "loaded"
+            if found[service].stale or (is_missing and not found[timer].running):
                 found[timer] = replace(found[timer], stale=True)
     for name in templates:
         state = systemctl(["is-enabled", "--", name]).stdout.strip()

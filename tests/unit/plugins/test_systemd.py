@@ -113,6 +113,14 @@ def test_a_changed_service_makes_its_timer_stale():
     assert {name: unit.stale for name, unit in found.items()} == {"a.timer": True, "b.service": False}
 
 
+def test_a_service_that_is_remembered_as_missing_makes_its_new_timer_stale():
+    def systemctl(arguments):
+        blocks = ["LoadState=loaded", "LoadState=not-found\nActiveState=failed"]
+        return subprocess.CompletedProcess(arguments, 0, "\n\n".join(blocks), "")
+
+    assert systemd.show(["a.timer"], systemctl)["a.timer"].stale
+
+
 def test_a_machine_without_systemd_is_told():
     def systemctl(arguments):
         return subprocess.CompletedProcess(arguments, 1, "", "System has not been booted with systemd")
