@@ -193,7 +193,7 @@ def test_rails_has_four_databases_and_a_worker_that_reads_uploads(lab, browser, 
 
 def test_no_password_is_in_the_journal_or_in_the_output_of_a_failed_run(lab, store):
     script = 'echo "no database at $DATABASE_URL" >/dev/stderr; exit 1'
-    failing = {**store.services["rails"], "command": ["sh", "-c", script]}
+    failing = {**store.services["rails"], "command": ["sh", "-c", script], "restart": "no"}
     variables = json.dumps({"services_override": store.services | {"rails": failing}, "service": "rails"})
     run = playbook("playbooks/deploy.yml", "-e", variables)
     store.run("playbooks/deploy.yml", "-e", "service=rails")

@@ -45,6 +45,7 @@ SPARE = 0  # the number of the instance that serves while the only other one res
 Target = tuple[str, int, str]
 UNITS_REVISION = re.compile(r"/revisions/([0-9a-f]+)/")
 REVISION = re.compile(rb"(?:^|\0)TANDEM_REVISION=([0-9a-f]+)(?:\0|$)")
+MOUNTED_REVISION = re.compile(rb"/revisions/([0-9a-f]+)/unit\S* /run/tandem-unit ")  # in an image
 
 
 class SystemdError(Exception):
@@ -189,6 +190,7 @@ class Systemd:
             return ""
         try:
             found = REVISION.search((self.proc / str(pid) / "environ").read_bytes())
+            found = found or MOUNTED_REVISION.search((self.proc / str(pid) / "mountinfo").read_bytes())
         except OSError:
             return ""
         return found[1].decode() if found else ""

@@ -18,7 +18,7 @@ class Expected:
 
     `instances` is their number, or with `autoscale` the most that there can be. `autoscale` has `min`, `max`,
     `metric` and `per_instance`. `release_of` is the service whose release it runs: itself, unless it is a part.
-    `spare_port`: of the spare instance, 0 while it is not known.
+    `spare_port`: of the spare instance, 0 while it is not known. `as_owner`: it can migrate when it starts.
     """
 
     name: str
@@ -33,6 +33,7 @@ class Expected:
     autoscale: Mapping[str, Any] | None = None
     release_of: str = ""
     spare_port: int = 0
+    as_owner: bool = False
 
     @staticmethod
     def read(values: Mapping[str, Any]) -> Expected:
@@ -49,6 +50,7 @@ class Expected:
             timer=bool(values.get("timer", False)),
             autoscale=values.get("autoscale") or None,
             release_of=str(values.get("release_of") or values["name"]),
+            as_owner=bool(values.get("as_owner")),
         )
 
     @property

@@ -28,6 +28,7 @@ UP_SECONDS = 30.0
 AFTER_FAILURE_SECONDS = 20.0
 # A process that keeps ending will not get well by waiting.
 MAX_RESTARTS = 4
+MAX_RESTARTS_OF_OWNERS = 6  # without a lock, their instances can end while another one migrates
 
 
 class RollError(Exception):
@@ -376,6 +377,7 @@ class Roller:
         """Wait until an instance is healthy; return its problem after `seconds`, by default the time for a start."""
         deadline = self.clock.now() + min(seconds or self.times.start, self.times.start)
         since, pid, problem = self.clock.now(), 0, "no process"
+        most = MAX_RESTARTS_OF_OWNERS if service.as_owner else MAX_RESTARTS
         while self.clock.now() < deadline:
             instance = manager.instance(service.name, number)
             if instance.pid != pid:
@@ -383,7 +385,7 @@ class Roller:
             problem = self._problem(service, instance, revision, self.clock.now() - since)
             if not problem:
                 return ""
-            if instance.active in ("failed", "inactive") or instance.restarts >= MAX_RESTARTS:
+            if instance.active in ("failed", "inactive") or instance.restarts >= most:
                 break
             self.clock.sleep(START_POLL_SECONDS)
         return problem

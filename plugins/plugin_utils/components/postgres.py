@@ -253,6 +253,7 @@ def service_database(service_name: str, service: Service, host: Host, model: Mod
         "owner": owner,
         "runtime": runtime,
         "pool": database.pool,
+        "as_owner": database.as_owner,
         "migrate": database.migrate,
         "init_command": database.init_command,
         "init": [absolute(model.platform.project_dir, path) for path in database.init],

@@ -412,6 +412,7 @@ def expected(inputs: Inputs, revision: str) -> dict[str, Any]:
         "migrates": migrates(view),
         "volumes": list(view["volumes"]),
         "packages": [*view["packages"], *inputs.release.get("packages", ())],
+        **({"as_owner": True} if database and database.get("as_owner") else {}),
         **({"image_created": inputs.image["created"]} if inputs.image else {}),
     }
 
