@@ -171,14 +171,9 @@ def test_a_caller_reaches_the_container_port_but_no_other(lab, store):
 
 
 def test_next_stores_the_pages_that_it_makes_again(lab, store):
-    def made():
-        page = "/proc/$(systemctl show -P MainPID next@1)/root/app/.next/server/app/index.html"
-        return lab.run(
-            APP_HOSTS[0], f"curl -sS -o /dev/null 127.0.0.1:{PORTS['next']}; cat {page}", check=True
-        ).stdout
-
-    before = made()
-    until(lambda: made() != before)
+    script = f"""curl -sS -o /dev/null 127.0.0.1:{PORTS["next"]}; cd /proc/$(systemctl show -P MainPID next@1)/root
+        find app/.next -name index.html -newer run/tandem/passwd"""
+    until(lambda: lab.run(APP_HOSTS[0], script, check=True).stdout)
 
 
 def test_rails_has_four_databases_and_a_worker_that_reads_uploads(lab, browser, store):

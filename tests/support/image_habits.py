@@ -115,7 +115,13 @@ KINDS = {
             "Env": [PATH, "PORT=3000", "HOSTNAME=0.0.0.0", "NEXT_TELEMETRY_DISABLED=1"],
             "WorkingDir": "/app",
         },
-        {"container_port": 3000, "health": "tcp", "writable": ["/app/.next"], "calls": ["fpm"]},
+        {
+            "container_port": 3000,
+            "health": "tcp",
+            "writable": ["/app/.next"],
+            "calls": ["fpm"],
+            "isolated": True,
+        },
     ),
     "spring": Kind(
         lambda: image_base.built(APPS / "spring", SPRING),
