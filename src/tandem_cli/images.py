@@ -58,7 +58,7 @@ def writable(stage: Stage, folder: Path) -> list[str]:
 
 def stored(stage: Stage) -> list[str]:
     """Return the volumes of an image that keep data."""
-    always = collection_module("model.image_values").ALWAYS_WRITABLE
+    always = collection_module("releases.images").ALWAYS_WRITABLE
     return [
         path
         for path in dict.fromkeys(stage.volumes)

@@ -16,7 +16,6 @@ from .secret_references import REFERENCE
 
 # Folders that the sandbox mounts, or that have files of the host.
 MOUNTED = ("/", "/dev", "/etc", "/opt/tandem", "/proc", "/sys")
-ALWAYS_WRITABLE = ("/run", "/var/run", "/tmp", "/var/tmp")  # noqa: S108  # only compared
 NAME = re.compile(r"\w[\w.-]*", re.ASCII)  # of a stage or a build secret
 
 

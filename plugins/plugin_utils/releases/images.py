@@ -25,7 +25,6 @@ from typing import Any
 
 from ...module_utils.services import layers
 from ...module_utils.services.releases import LAYER
-from ..model.image_values import ALWAYS_WRITABLE
 from . import children, dockerfiles, image_builds
 from .cache import Cache
 from .dockerfiles import Dockerfile
@@ -42,6 +41,7 @@ SIGNAL = re.compile(r"SIG[A-Z][A-Z0-9]*(\+\d+)?")
 UNUSED_SECONDS = 30 * 24 * 3600
 LONGEST_CONTENTS = 1024**2
 LOWEST_PORT = 1024
+ALWAYS_WRITABLE = ("/run", "/var/run", "/tmp", "/var/tmp")  # noqa: S108  # only compared
 FIRST_REGISTRY = "docker.io"
 
 

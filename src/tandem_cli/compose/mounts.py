@@ -59,7 +59,7 @@ def mounts(one: Container, folders: Folders, project: Project) -> Mounts:
     given = {text.partition(":")[0]: Mount("", is_in_memory=True) for text in one.keys.pop("tmpfs", ())}
     given |= one.keys.pop("volumes", {})
     code = [target for target, mount in given.items() if context and _is_code(mount, context)]
-    always = collection_module("model.image_values").ALWAYS_WRITABLE
+    always = collection_module("releases.images").ALWAYS_WRITABLE
     for target, mount in given.items():
         if not mount.source and target in always:
             continue

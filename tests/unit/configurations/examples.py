@@ -235,6 +235,7 @@ EXAMPLES = {
     "release_values._python": ["3.13", "3.14"],
     "release_values._node": [20, "24"],
     "catalog_values.inner_path": ["web", "a/b.c"],
+    "release_values._served_folder": ["a/b.c", "/etc/a.conf"],
     "release_values._public_folder": ["/static/", "/assets/v1.0/"],
     "Service.uploads": [{"/media/": "media"}, {"/files/a.b/": "media/public"}],
     "Service.container_port": [80, 8080],
