@@ -11,6 +11,7 @@ import pytest
 from tests.support import image_base
 from tests.support.controller import first_platform
 from tests.support.gallery import browser
+from tests.support.hosts import EDGES
 from tests.support.playbook import ROOT
 
 pytestmark = pytest.mark.full
@@ -25,7 +26,7 @@ DOCKER = """#!/bin/sh
 set -eu
 test -f "$COMPOSE_FILE"
 case "$*" in
-  "compose stop web worker") ;;
+  "compose stop web worker scheduler") ;;
   "compose exec -T db "*) shift 4; ssh {old} sudo -u postgres "$@" ;;
   "compose exec queue "*) shift 3; ssh {old} "$@" ;;
   "compose cp queue:/data/dump.rdb "*) ssh {old} sudo cat /var/lib/valkey/dump.rdb >"$4" ;;
@@ -72,3 +73,13 @@ def test_the_next_deployments_need_no_dump(lab, user):
     again = user.tandem("deploy")
     assert not again.hosts_changed, again.changed_tasks()
     assert len(browser(lab, user).ask("GET", "/").json()[0]) == 2
+
+
+def test_the_scheduler_has_its_lease(lab, user):
+    assert lab.run(EDGES[0], ["pgrep", "-fx", "sleep infinity"]).stdout.count("\n") == 1
+    assert lab.run(EDGES[0], ["systemctl", "show", "-P", "NRestarts", "web-scheduler@1"]).stdout == "0\n"
+
+
+def test_a_shell_on_the_terminal_has_the_secrets(user):
+    program = "print(open('/run/secrets/secret_key').read().upper()); exit(3)"
+    assert "OF THE OLD SERVER" in user.converse("tandem run -t web python3", {">>> ": program}, code=3)

@@ -14,6 +14,9 @@ services:
   worker:
     <<: *notes
     command: python3 notes.py work
+  scheduler:
+    <<: *notes
+    command: sleep infinity
   db:
     image: postgres:17
   queue:
