@@ -59,7 +59,8 @@ def test_the_printed_commands_move_the_data(lab, user):
     print(shown)
     assert "Before you deploy" not in shown
     commands = shown.partition("instead of the first deployment:\n")[2].partition("\n\n")[0]
-    print(user.run("bash", "-ec", f"export LC_ALL=C.UTF-8\n{commands}", input="y\n").shown)
+    (user.home / "move").write_text(f"export LC_ALL=C.UTF-8\n{commands}\n")
+    user.converse(f"bash -e {user.home}/move", {"Continue?": "y"})
     client, deadline = browser(lab, user), time.monotonic() + 60
     expected = [["of Postgres", "of the volume"], "{{ notes }}", "the key of the old server"]
     while (found := client.ask("GET", "/").json()) != expected:
