@@ -16,6 +16,7 @@ from tests.support.playbook import ROOT
 
 pytestmark = pytest.mark.full
 
+NAME = "shop.example.org"
 OLD_SERVER = """
 apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends postgresql valkey-server
 systemctl start postgresql valkey-server
@@ -61,7 +62,7 @@ def test_the_printed_commands_move_the_data(lab, user):
     commands = shown.partition("instead of the first deployment:\n")[2].partition("\n\n")[0]
     (user.home / "move").write_text(f"export LC_ALL=C.UTF-8\n{commands}\n")
     user.converse(f"bash -e {user.home}/move", {"Continue?": "y"})
-    client, deadline = browser(lab, user), time.monotonic() + 60
+    client, deadline = browser(lab, user, NAME), time.monotonic() + 60
     expected = [["of Postgres", "of the volume"], "{{ notes }}", "the key of the old server"]
     while (found := client.ask("GET", "/").json()) != expected:
         assert time.monotonic() < deadline, found
@@ -73,7 +74,7 @@ def test_the_next_deployments_need_no_dump(lab, user):
     user.tandem("deploy")
     again = user.tandem("deploy")
     assert not again.hosts_changed, again.changed_tasks()
-    assert len(browser(lab, user).ask("GET", "/").json()[0]) == 2
+    assert len(browser(lab, user, NAME).ask("GET", "/").json()[0]) == 2
 
 
 def test_the_scheduler_has_its_lease(lab, user):
