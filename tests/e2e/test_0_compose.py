@@ -83,5 +83,5 @@ def test_the_scheduler_has_its_lease(lab, user):
 
 
 def test_a_shell_on_the_terminal_has_the_secrets(user):
-    program = "print(open('/run/secrets/secret_key').read().upper()); exit(3)"
+    program = "import os; os.chown('/', 1, 1); print(open('/run/secrets/secret_key').read().upper()); exit(3)"
     assert "OF THE OLD SERVER" in user.converse("tandem run -t web python3", {">>> ": program}, code=3)

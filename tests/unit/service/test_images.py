@@ -221,7 +221,7 @@ def test_a_service_runs_in_its_image_with_the_sandbox():
     for line in (
         "RootDirectory=/opt/tandem/services/shop/releases/abc123/root",
         "WorkingDirectory=/app",
-        "ExecSearchPath=/app/bin:/bin",
+        "Environment=PATH=/app/bin:/bin",
         "TemporaryFileSystem=/app/tmp:mode=1777",
         "KillMode=control-group",
         "KillSignal=SIGQUIT",
