@@ -103,7 +103,7 @@ molecule: setup packages ## Test the roles on separate hosts; one of them with R
 	@$(PYTEST) tests/roles -v -s $(if $(ROLE),-k 'test_role[$(ROLE)]')
 
 .PHONY: vm-test
-vm-test: setup packages ## On emulated virtual machines: the platform in 1 and 2 GiB of memory (half an hour), kernel parameters, limits, a reboot (hours); some with TESTS="platform"
+vm-test: setup packages ## On emulated virtual machines: the platform in 1 and 2 GiB of memory (half an hour), kernel parameters, limits, a reboot (hours), the socket hooks (minutes); some with TESTS="platform hooks"
 	@command -v qemu-system-x86_64 >/dev/null || tools/install-packages.sh / qemu-system-x86
 	@$(PYTEST) tests/vm -v -s $(if $(TESTS),-k '$(subst $(space), or ,$(strip $(TESTS)))')
 

@@ -4,9 +4,11 @@ import json
 import os
 import subprocess
 import sys
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.tandem.platform.plugins.module_utils.socket_hooks import kernel, start
+from ansible_collections.tandem.platform.plugins.modules import install_releases
 
 from tests.support import socket_probe
 from tests.support.playbook import ROOT
@@ -26,9 +28,14 @@ def test_rule(results, rule):
     assert results[rule] == socket_probe.CASES[rule][1]
 
 
-def test_a_host_without_the_system_call_says_so(monkeypatch):
+def test_a_host_without_the_system_call_refuses_the_service(monkeypatch):
     monkeypatch.setattr(kernel, "SYSTEM_CALLS", dict.fromkeys(kernel.SYSTEM_CALLS, 9999))
-    assert "bpf: " in kernel.obstacle()
+    module = SimpleNamespace(
+        params={"descriptions": "[]", "socket_hooks": ["shop"]}, fail_json=lambda msg: sys.exit(msg)
+    )
+    monkeypatch.setattr(install_releases, "AnsibleModule", lambda **_: module)
+    with pytest.raises(SystemExit, match=r"shop: container_port needs BPF programs .*bpf: .*Next: "):
+        install_releases.main()
 
 
 @pytest.mark.parametrize(("addresses", "loopback"), [(f"{1:032x} 01 80 10 80 lo\n", "::1"), ("", "::")])
