@@ -173,7 +173,7 @@ def show(names: list[str], systemctl: Systemctl = run) -> dict[str, Found]:
             raise UnitError(f"systemd did not return the state of {', '.join(others)}: {said}")
         found.update({name: _parse(block) for name, block in zip(others, blocks, strict=True)})
         for timer, service in services.items():
-            is_missing = found[service].load == "not-found" and found[timer].load == "loaded"
+            is_missing = found[service].load in {"error", "not-found"} and found[timer].load == "loaded"
             if found[service].stale or (is_missing and not found[timer].running):
                 found[timer] = replace(found[timer], stale=True)
     for name in templates:

@@ -113,9 +113,10 @@ def test_a_changed_service_makes_its_timer_stale():
     assert {name: unit.stale for name, unit in found.items()} == {"a.timer": True, "b.service": False}
 
 
-def test_a_service_that_is_remembered_as_missing_makes_its_new_timer_stale():
+@pytest.mark.parametrize("load", ["error", "not-found"])
+def test_a_service_that_is_remembered_as_missing_makes_its_new_timer_stale(load):
     def systemctl(arguments):
-        blocks = ["LoadState=loaded", "LoadState=not-found\nActiveState=failed"]
+        blocks = ["LoadState=loaded", f"LoadState={load}\nActiveState=failed"]
         return subprocess.CompletedProcess(arguments, 0, "\n\n".join(blocks), "")
 
     assert systemd.show(["a.timer"], systemctl)["a.timer"].stale
