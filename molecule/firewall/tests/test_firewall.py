@@ -27,6 +27,7 @@ def servers(host: Any) -> Any:
     """Something that listens on every port of the test."""
     for port in (ALLOWED, OF_OTHERS, CLOSED):
         said(host, f"systemd-run --quiet --collect --unit=listen-{port} python3 -m http.server {port}")
+        said(host, f"curl --silent --retry 30 --retry-delay 1 --retry-connrefused http://127.0.0.1:{port}/")
     yield
     said(host, "systemctl stop 'listen-*'")
 
