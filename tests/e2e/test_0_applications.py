@@ -171,6 +171,7 @@ def test_all_services_that_do_not_start_or_do_not_answer_are_named(user, deploye
         assert re.search(r"one\.example\.org\S* answers 400", words(run)), run.shown
     finally:
         change(user.folder, lambda services: [services.pop(name) for name in entries])
+        deploy(user, "--yes")
 
 
 # -- generated projects --------------------------------------------------------------------------------
