@@ -135,7 +135,7 @@ def filled(value: Any, service: str, public_name: str = ANY_NAME) -> Any:
 def lines(keys: Mapping[str, Any]) -> Iterator[str]:
     """Return the lines of an entry; mappings that people will extend have a line for each key."""
     for key, value in keys.items():
-        if key in ("build", "environment", "files") and len(value) > (key == "files"):
+        if (key in ("build", "environment") and value) or (key == "files" and len(value) > 1):
             yield f"{INDENT}{key}:"
             yield from (f"{INDENT * 2}{flow(inner)}: {flow(item)}" for inner, item in value.items())
         else:

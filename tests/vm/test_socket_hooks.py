@@ -9,6 +9,7 @@ import pytest
 from tests.support import socket_probe
 from tests.support.playbook import ROOT
 from tests.vm.machine import Machine
+from tests.vm.test_machine import value
 
 LIBRARY, REVISION = "/opt/tandem/lib", "/etc/tandem/services/my-web/revisions/abc"
 UNIT = r"""
@@ -24,12 +25,6 @@ ExecStart=/usr/bin/python3 -m http.server --directory /srv/%i 80
 [Install]
 WantedBy=multi-user.target
 """
-
-
-def value(machine, command):
-    done = machine.run(command)
-    assert done.returncode == 0, f"{command}: {done.stdout}{done.stderr}"
-    return done.stdout.strip()
 
 
 @pytest.fixture(scope="module")

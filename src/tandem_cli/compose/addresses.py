@@ -9,6 +9,7 @@ from urllib.parse import unquote
 
 from tandem_cli.application import label
 from tandem_cli.compose.containers import APP, LACKING, POSTGRES, RABBITMQ, REDIS, Container
+from tandem_cli.versions import collection_module
 
 URL = re.compile(
     r"(?P<scheme>[a-z][\w+:-]*)://(?:(?P<login>.*)@)?(?P<host>[\w.-]+)(?::\d+)?(?P<path>/[^?]*)?(?:\?(?P<query>.*))?"
@@ -35,11 +36,6 @@ PASSWORD_FILES = {POSTGRES: "/run/secrets/database_password", REDIS: "/run/secre
 NEEDED = {POSTGRES: ("user", "password", "name"), REDIS: ("port", "password")}
 
 
-def url_variable(entry: str) -> str:
-    """Return the variable in which callers get the address of a service."""
-    return f"{entry.upper().replace('-', '_')}_URL"
-
-
 def part_of(name: str) -> str:
     """Return which part of an address a variable or a key is for; empty for none."""
     return next((part for part, ends in PARTS.items() if re.search(rf"({ends})$", name.upper())), "")
@@ -63,11 +59,17 @@ class Addresses:
         if former not in self.databases:
             self.databases.append(former)
         first = VALUES[POSTGRES]["name"]
-        return first if former == self.databases[0] else f"{first}_{self.other(former)}"
+        return first if former == self.databases[0] else f"{first}_{other_name(former, self.databases[0])}"
 
-    def other(self, former: str) -> str:
-        """Return the name in `database.others` for a former database."""
-        return label(former.removeprefix(self.databases[0]), "other").replace("-", "_")
+
+def other_name(former: str, first: str) -> str:
+    """Return the name in `database.others` for a former database. `first`: the former name of the first one."""
+    return label(former.removeprefix(first), "other").replace("-", "_")
+
+
+def _start(variable: str) -> str:
+    """Return what precedes the end of a variable with a host, such as `DB_` of `DB_HOST`."""
+    return re.sub(rf"({PARTS['host']})$", "", variable, flags=re.IGNORECASE)
 
 
 def rewritten(
@@ -139,7 +141,8 @@ def _url(
             f"{name} now lists all nodes of RabbitMQ as Celery reads them, with TLS: it needs the CA in BROKER_CA"
         )
     elif server.kind == APP and server.name in entries and url["scheme"] == "http" and not url["login"]:
-        found.values[name] = f"${{{url_variable(entries[server.name])}}}{path}{query}"
+        variable = collection_module("model.service_names").url_name(entries[server.name])
+        found.values[name] = f"${{{variable}}}{path}{query}"
     else:
         _unreachable(name, server, found)
 
@@ -149,13 +152,9 @@ def _option(text: str) -> str:
     key = text.partition("=")[0]
     if key in ("user", "password"):
         return f"{key}={VALUES[POSTGRES][key]}"
-    return (
-        "sslmode=disable"
-        if key == "sslmode"
-        else ""
-        if OF_TLS.fullmatch(text) and "false" not in text
-        else text
-    )
+    if key == "sslmode":
+        return "sslmode=disable"
+    return "" if OF_TLS.fullmatch(text) and "false" not in text else text
 
 
 def _pairs(name: str, value: str, server: Container, found: Addresses) -> None:
@@ -174,7 +173,7 @@ def _host(name: str, value: str, server: Container, one: Container, found: Addre
         return
     parts = VALUES[server.kind]
     found.values[name] = parts["host"] + (f":{parts['port']}" if ":" in value else "")
-    start = re.sub(rf"({PARTS['host']})$", "", name, flags=re.IGNORECASE)
+    start = _start(name)
     known = {
         part_of(other.removesuffix("_FILE"))
         for other in one.variables
@@ -194,23 +193,20 @@ def _host(name: str, value: str, server: Container, one: Container, found: Addre
 
 def _is_about(name: str, start: str, kind: str) -> bool:
     """Return whether a variable belongs to a server, whose host is in a variable with this `start`."""
-    others = [pattern for other, pattern in ABOUT.items() if other != kind]
     is_own = re.search(ABOUT[kind], name.upper()) or (start and name.startswith(start))
     return bool(is_own) and not (
-        kind == POSTGRES and re.search(f"{others[0]}|MONGO|INFLUX|MYSQL", name.upper())
+        kind == POSTGRES and re.search(f"{ABOUT[REDIS]}|MONGO|INFLUX|MYSQL", name.upper())
     )
 
 
 def _siblings(one: Container, server: Container, found: Addresses) -> None:
     """Rewrite the variables with other parts of a server's address than its host."""
+    host = VALUES[server.kind]["host"]
+    starts = [
+        _start(name) for name, text in found.values.items() if part_of(name) == "host" and host in text
+    ] or [""]
     for name, value in one.variables.items():
         part = part_of(name.removesuffix("_FILE"))
-        hosts = [
-            other
-            for other in found.values
-            if part_of(other) == "host" and VALUES[server.kind]["host"] in found.values[other]
-        ]
-        starts = [re.sub(rf"({PARTS['host']})$", "", other, flags=re.IGNORECASE) for other in hosts] or [""]
         if name in found.values or part not in VALUES[server.kind] or part == "host":
             continue
         if not any(_is_about(name, start, server.kind) for start in starts):

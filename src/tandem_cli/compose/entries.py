@@ -95,7 +95,7 @@ def translate(project: Project, known: catalog.Services, folder: Path, hostname:
         _fill(service, found, names, folder, project)
         if service.web:
             main = service.entries[service.name]
-            place = _place(service, entries, hostname, project)
+            place = _place(service, service.web, entries, hostname)
             service.entries[service.name] = {key: main[key] for key in ("image", "hosts")} | place | main
             hostname = "" if "routes" in place else hostname
         entries |= service.entries
@@ -260,10 +260,10 @@ def _add_servers(service: Service, names: Mapping[str, str], migrate: list[str] 
         if one.kind == LACKING
     ]
     if postgres := service.server(POSTGRES):
-        known = addresses.Addresses(databases=service.databases)
-        known.database(service.databases[0] if service.databases else addresses.first_database(postgres))
+        service.databases = service.databases or [addresses.first_database(postgres)]
+        first, *others = service.databases
         further = {
-            "others": list(dict.fromkeys(map(known.other, service.databases[1:]))),
+            "others": list(dict.fromkeys(addresses.other_name(former, first) for former in others)),
             "extensions": [EXTENSIONS[postgres.program]] if postgres.program in EXTENSIONS else [],
             "migrate": migrate,
         }
@@ -280,9 +280,8 @@ def _add_servers(service: Service, names: Mapping[str, str], migrate: list[str] 
         service.open.append("php-fpm speaks no HTTP: add NGINX to the image, or use FrankenPHP")
 
 
-def _place(service: Service, entries: catalog.Services, hostname: str, project: Project) -> dict[str, Any]:
+def _place(service: Service, serves: Web, entries: catalog.Services, hostname: str) -> dict[str, Any]:
     """Return the ports and routes of a service."""
-    serves = service.web or Web(0)
     found = catalog.place(Application(service.name, Path(), {}), service.name, entries, hostname)
     ports = {"port": found.pop("port"), "container_port": serves.port}
     if serves.rank is None:

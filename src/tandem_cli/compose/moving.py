@@ -8,7 +8,7 @@ import shlex
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from tandem_cli.compose.addresses import Addresses, superuser
+from tandem_cli.compose.addresses import other_name, superuser
 from tandem_cli.compose.containers import POSTGRES, REDIS, Container
 from tandem_cli.compose.entries import Service
 
@@ -50,7 +50,7 @@ def _dumps(service: Service) -> Iterator[str]:
         ]
         yield f"docker compose {shlex.join([*dump, service.databases[0]])} > {service.name}.dump"
         for former in service.databases[1:]:
-            other = Addresses(databases=service.databases).other(former)
+            other = other_name(former, service.databases[0])
             yield f"# {service.name}: its further database {other} starts empty."
     if redis := service.server(REDIS):
         yield f"docker compose {shlex.join(['exec', redis.name, *_client(redis), 'save'])}"

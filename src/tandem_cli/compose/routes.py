@@ -10,11 +10,11 @@ from pathlib import Path
 
 from tandem_cli.compose.containers import APP, PROXY, Container
 from tandem_cli.compose.reading import Project
+from tandem_cli.compose.syntax import HIGHEST_PORT
 from tandem_cli.images import exposed, http_port
 
 PUBLIC_NAME = re.compile(r"([a-z0-9-]+\.)+(?!(localhost|local|test)$)[a-z]{2,}")
 MOST_FILES, LONGEST = 50, 100_000  # of a proxy's configuration; bytes of each
-HIGHEST_PORT = 65535
 # The lowest one gets the route `/`.
 BY_PROXY, ON_PORT_80, ON_ANOTHER_PORT = 0, 1, 2
 FRONT = re.compile(r"front|web|client|ui")
