@@ -61,10 +61,10 @@ test-full: setup ## Run all suites except vm (many hours), or some: SUITES="role
 lint: setup ## Check style, types and links
 	@ruff check .
 	@ruff format --check .
-	@mypy src lab tools packages dashboards tests/support tests/bench tests/suites tests/tools playbooks/callback_plugins
+	@mypy src lab tools packages dashboards tests/support tests/bench tests/suites playbooks/callback_plugins
 	@mypy --package ansible_collections.tandem.platform.plugins
 	@tools/check-programs.sh
-	@$(VENV)/python -m tests.tools.keys --check
+	@$(VENV)/python -m tools.keys --check
 	@$(MAKE) --no-print-directory docs
 	@ansible-lint
 
@@ -83,7 +83,7 @@ changed-apps: setup
 .PHONY: newest-core
 newest-core: setup ## Test the plugins with the newest supported ansible-core; needs python3.13 or newer on PATH
 	@uv venv -q --allow-existing --no-python-downloads --python '>=3.13' .cache/newest-core
-	@uv pip install -q --python .cache/newest-core --group dev --editable . --overrides <(echo ansible==15.0.0)
+	@uv pip install -q --python .cache/newest-core --group dev --editable . --overrides <(printf 'ansible==15.0.0\nansible-core~=2.22.0')
 	@PATH=$(CURDIR)/.cache/newest-core/bin:$$PATH pytest -n 2 tests/unit/plugins tests/unit/cli/test_reading.py
 
 .PHONY: configurations

@@ -1,7 +1,7 @@
 ---
 namespace: tandem
 name: platform
-version: 0.3.0
+version: 0.3.0-dev
 readme: README.md
 authors:
   - The Tandem authors
@@ -32,6 +32,7 @@ build_ignore:
   - apps
   - collections
   - dashboards
+  - dist
   - examples/go/checksum
   - inventories
   - lab

@@ -17,7 +17,7 @@ from typing import Any
 
 from ansible import context
 from ansible.plugins.callback import CallbackBase
-from ansible_collections.tandem.platform.plugins.plugin_utils import ansible_internals
+from ansible_collections.tandem.platform.plugins.plugin_utils.controller import ansible_internals
 from ansible_collections.tandem.platform.plugins.plugin_utils.output import command_log
 from ansible_collections.tandem.platform.plugins.plugin_utils.output.result_writer import ResultWriter
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.deployer import deployer

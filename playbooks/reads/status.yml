@@ -1,5 +1,5 @@
 ---
-# The part of status.yml after the validation. `tandem status` runs it alone (src/tandem_cli/reading.py).
+# The part of status.yml after the validation. `tandem status` runs it alone (src/tandem_cli/runner/reading.py).
 - name: Get the state of the hosts
   hosts: platform:!unreachable
   gather_facts: false

@@ -15,7 +15,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils.other_plugins import lookup, secret_lookup
+from ..plugin_utils.controller.other_plugins import lookup, secret_lookup
 from ..plugin_utils.secrets import signing
 from ..plugin_utils.secrets.authority import CERTIFICATE, ISSUED, KEY
 from ..plugin_utils.secrets.private_files import locked

@@ -18,22 +18,22 @@ from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.template import Templar
 
-from ..plugin_utils.ansible_internals import is_ignored_in_inventory
+from ..plugin_utils.controller.ansible_internals import is_ignored_in_inventory
 
 try:
-    from ..plugin_utils.derive import Inputs, derive
-    from ..plugin_utils.model.calendars import controller_calendar
+    from ..plugin_utils.controller.reachability import targets_of
+    from ..plugin_utils.controller.ssh_command import ssh_command
+    from ..plugin_utils.derivation.derive import Inputs, derive
+    from ..plugin_utils.derivation.previews import derive_all
+    from ..plugin_utils.derivation.role_variables import of_roles, refused
+    from ..plugin_utils.model.catalog.calendars import controller_calendar
+    from ..plugin_utils.model.copies.previews import known
     from ..plugin_utils.model.plain import Plainer, TooLarge
-    from ..plugin_utils.model.previews import known
+    from ..plugin_utils.model.platform.settings import HOST_VARIABLES, PREFIX
+    from ..plugin_utils.model.problems import Problem, Report, shown, text_of
     from ..plugin_utils.model.project_files import ControllerFiles
-    from ..plugin_utils.model.settings import HOST_VARIABLES, PREFIX
-    from ..plugin_utils.previews import derive_all
-    from ..plugin_utils.problems import Problem, Report, shown, text_of
-    from ..plugin_utils.reachability import targets_of
     from ..plugin_utils.review.description import describe
-    from ..plugin_utils.role_variables import of_roles, refused
     from ..plugin_utils.secrets.folder import check_secrets_folder
-    from ..plugin_utils.ssh_command import ssh_command
 
     MISSING = None
 except ImportError as error:

@@ -12,7 +12,7 @@ from dataclasses import asdict
 from typing import Any
 
 from ..module_utils.host.examination import silent
-from ..plugin_utils.host_action import HostAction
+from ..plugin_utils.actions.host_action import HostAction
 from ..plugin_utils.review import connections, servers
 from ..plugin_utils.review.resolving import resolve
 

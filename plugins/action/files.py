@@ -14,16 +14,11 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail, AnsibleError, AnsibleUndefinedVariable
 
-from ..plugin_utils.ansible_internals import notify
-from ..plugin_utils.file_entries import (
-    Entry,
-    EntryError,
-    notifications,
-    parse,
-)
-from ..plugin_utils.host_action import HostAction
-from ..plugin_utils.known_state import known_state
-from ..plugin_utils.rendering import render
+from ..plugin_utils.actions.file_entries import Entry, EntryError, notifications, parse
+from ..plugin_utils.actions.host_action import HostAction
+from ..plugin_utils.actions.known_state import known_state
+from ..plugin_utils.actions.rendering import render
+from ..plugin_utils.controller.ansible_internals import notify
 from ..plugin_utils.secrets.identity import open_vault
 
 # Everything travels inside the module call; archives belong to ansible.builtin.copy.

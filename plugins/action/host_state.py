@@ -11,8 +11,8 @@ import json
 import secrets
 from typing import Any
 
-from ..plugin_utils.host_action import HostAction
-from ..plugin_utils.known_state import known_state
+from ..plugin_utils.actions.host_action import HostAction
+from ..plugin_utils.actions.known_state import known_state
 
 
 class ActionModule(HostAction):

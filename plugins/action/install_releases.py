@@ -13,8 +13,8 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
-from ansible_collections.tandem.platform.plugins.plugin_utils.bundles import execute_with_bundle
-from ansible_collections.tandem.platform.plugins.plugin_utils.host_action import HostAction
+from ansible_collections.tandem.platform.plugins.plugin_utils.actions.bundles import execute_with_bundle
+from ansible_collections.tandem.platform.plugins.plugin_utils.actions.host_action import HostAction
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache, bundle
 
 MODULE = "tandem.platform.install_releases"

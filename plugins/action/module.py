@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from ansible.plugins.action import normal
 
-from ..plugin_utils.host_action import HostAction
+from ..plugin_utils.actions.host_action import HostAction
 
 
 class ActionModule(HostAction, normal.ActionModule):

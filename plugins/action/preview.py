@@ -17,9 +17,9 @@ from ansible import constants
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils.model import previews
-from ..plugin_utils.other_plugins import secret_lookup
-from ..plugin_utils.previews import changed, cleaned, ended, service_of
+from ..plugin_utils.controller.other_plugins import secret_lookup
+from ..plugin_utils.derivation.previews import changed, cleaned, ended, service_of
+from ..plugin_utils.model.copies import previews
 from ..plugin_utils.releases import build
 from ..plugin_utils.releases.boundary import Boundary, BoundaryError
 from ..plugin_utils.releases.branches import BranchError, folder_of

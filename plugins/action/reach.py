@@ -13,8 +13,8 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils.reachability import targets_of, unreachable
-from ..plugin_utils.ssh_command import ssh_command
+from ..plugin_utils.controller.reachability import targets_of, unreachable
+from ..plugin_utils.controller.ssh_command import ssh_command
 
 
 class ActionModule(ActionBase):

@@ -16,7 +16,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail, AnsiblePromptInterrupt, AnsiblePromptNoninteractive
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils.problems import listing
+from ..plugin_utils.model.problems import listing
 from ..plugin_utils.releases.deployer import deployer
 from ..plugin_utils.review import changes, checkouts, record
 from ..plugin_utils.review.findings import CONFIRM, Finding, lines, needs_confirmation

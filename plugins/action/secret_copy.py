@@ -9,8 +9,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..plugin_utils.host_action import HostAction
-from ..plugin_utils.other_plugins import secret_lookup
+from ..plugin_utils.actions.host_action import HostAction
+from ..plugin_utils.controller.other_plugins import secret_lookup
 from ..plugin_utils.secrets import published, shared
 
 

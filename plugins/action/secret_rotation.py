@@ -13,7 +13,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils.other_plugins import secret_lookup
+from ..plugin_utils.controller.other_plugins import secret_lookup
 from ..plugin_utils.secrets import families
 from ..plugin_utils.secrets.shared import SharedStore
 from ..plugin_utils.secrets.steps import Rotation

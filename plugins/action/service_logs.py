@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible.utils.display import Display
 
-from ..plugin_utils.host_action import HostAction
+from ..plugin_utils.actions.host_action import HostAction
 
 PAUSE_SECONDS = 1.0
 display = Display()

@@ -14,10 +14,13 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
+from ansible_collections.tandem.platform.plugins.plugin_utils.actions.rendering import render
+from ansible_collections.tandem.platform.plugins.plugin_utils.controller.other_plugins import (
+    run_action,
+    secret_lookup,
+)
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.secret_references import reference
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.project_files import read_text
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.secret_references import reference
-from ansible_collections.tandem.platform.plugins.plugin_utils.other_plugins import run_action, secret_lookup
-from ansible_collections.tandem.platform.plugins.plugin_utils.rendering import render
 from ansible_collections.tandem.platform.plugins.plugin_utils.revisions import autoscaling, images, supervised
 from ansible_collections.tandem.platform.plugins.plugin_utils.revisions import revision as revisions
 from ansible_collections.tandem.platform.plugins.plugin_utils.revisions.timers import SHORTEST_LEASE, Times

@@ -14,8 +14,8 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 
-from ..plugin_utils.ansible_internals import ssh_words
-from ..plugin_utils.host_action import HostAction
+from ..plugin_utils.actions.host_action import HostAction
+from ..plugin_utils.controller.ansible_internals import ssh_words
 
 # The user of the connection can be root, on hosts without sudo.
 SUDO = '$([ "$(id -u)" = 0 ] || echo sudo)'

@@ -14,8 +14,8 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 from ansible_collections.tandem.platform.plugins.module_utils.edge.static_sets import FILES
-from ansible_collections.tandem.platform.plugins.plugin_utils.bundles import execute_with_bundle
-from ansible_collections.tandem.platform.plugins.plugin_utils.host_action import HostAction
+from ansible_collections.tandem.platform.plugins.plugin_utils.actions.bundles import execute_with_bundle
+from ansible_collections.tandem.platform.plugins.plugin_utils.actions.host_action import HostAction
 
 MODULE = "tandem.platform.static_files"
 

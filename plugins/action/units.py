@@ -10,8 +10,8 @@ from __future__ import annotations
 from typing import Any
 
 from ..module_utils.host.systemd import Wanted
-from ..plugin_utils.host_action import HostAction
-from ..plugin_utils.known_state import known_state
+from ..plugin_utils.actions.host_action import HostAction
+from ..plugin_utils.actions.known_state import known_state
 
 
 class ActionModule(HostAction):

@@ -14,8 +14,7 @@ from typing import Any
 
 from ansible import constants
 from ansible.plugins.callback.default import CallbackModule as DefaultCallback
-from ansible_collections.tandem.platform.plugins.plugin_utils import ansible_internals
-from ansible_collections.tandem.platform.plugins.plugin_utils.output import inheritance
+from ansible_collections.tandem.platform.plugins.plugin_utils.controller import ansible_internals, preload
 from ansible_collections.tandem.platform.plugins.plugin_utils.output.live_line import LiveLine
 from ansible_collections.tandem.platform.plugins.plugin_utils.output.progress import (
     ASKING_ACTIONS,
@@ -105,12 +104,12 @@ class CallbackModule(DefaultCallback):
     def v2_playbook_on_start(self, playbook: Any) -> None:
         """Load what all tasks need."""
         super().v2_playbook_on_start(playbook)
-        inheritance.load_common()
+        preload.load_common()
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
         """Finish the line of the play before, unless this is the next batch of the same play."""
         super().v2_playbook_on_play_start(play)
-        inheritance.keep_memory_shared()
+        preload.keep_memory_shared()
         self._start_line()
         name = play.get_name().strip()
         if self._stage is None or self._stage.name != name:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from ..plugin_utils.for_each import for_each
+from ..plugin_utils.actions.for_each import for_each
 
 DOCUMENTATION = r"""
 name: for_each

@@ -13,7 +13,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
 from ..module_utils.postgres.dumps import to_text
-from ..plugin_utils.ansible_internals import read_decrypted
+from ..plugin_utils.controller.ansible_internals import read_decrypted
 
 DOCUMENTATION = r"""
 name: init_script

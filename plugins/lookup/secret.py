@@ -13,7 +13,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
-from ..plugin_utils.ansible_internals import is_ignored_in_inventory
+from ..plugin_utils.controller.ansible_internals import is_ignored_in_inventory
 from ..plugin_utils.secrets.identity import encrypt, no_key, open_vault, read
 from ..plugin_utils.secrets.store import SecretError, Store
 from ..plugin_utils.secrets.values import value

@@ -15,13 +15,13 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any, Literal
 
-from .model.catalog import Catalog
-from .model.inventory import Host, Inventory
-from .model.service import Service
-from .model.settings import Platform
-from .model.spares import spare_ports
-from .model.timeout_profiles import Profile
-from .problems import Report
+from .model.catalog.entries import Catalog
+from .model.catalog.service import Service
+from .model.catalog.spares import spare_ports
+from .model.platform.inventory import Host, Inventory
+from .model.platform.settings import Platform
+from .model.platform.timeout_profiles import Profile
+from .model.problems import Report
 
 
 @dataclass(frozen=True)

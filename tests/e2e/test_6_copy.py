@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tandem_cli import catalog
+from tandem_cli.scaffold import catalog
 from tests.support.branches import add_branch, commit
 from tests.support.cluster import primary, psql
 from tests.support.hosts import APP_HOSTS

@@ -8,7 +8,7 @@ import pytest
 import yaml
 from ansible_collections.tandem.platform.plugins.module_utils.redis_status import ADMIN
 
-from tandem_cli import inventory
+from tandem_cli.scaffold import inventory
 from tests.support.cluster import psql
 from tests.support.controller import Controller, clone
 from tests.support.hosts import of

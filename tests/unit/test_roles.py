@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 import yaml
 
-from tests.tools.role_example import example
-from tests.tools.role_readme import is_current
+from tools.role_example import example
+from tools.role_readme import is_current
 
 ROOT = Path(__file__).resolve().parents[2]
 ROLES = sorted(path for path in (ROOT / "roles").iterdir() if (path / "tasks").is_dir())
@@ -52,7 +52,7 @@ def test_arguments_are_described_and_carry_the_roles_name(role: Path) -> None:
 
 
 def test_the_readme_is_up_to_date(role: Path) -> None:
-    assert is_current(role), f"run: .venv/bin/python -m tests.tools.role_readme {role.name}"
+    assert is_current(role), f"run: .venv/bin/python -m tools.role_readme {role.name}"
 
 
 def test_the_example_sets_what_the_role_requires_and_nothing_of_the_lab(role: Path) -> None:

@@ -11,7 +11,7 @@ import re
 import pytest
 
 from lab import Lab
-from tandem_cli.hosts import OBSERVABILITY_MIB
+from tandem_cli.scaffold.hosts import OBSERVABILITY_MIB
 from tests.support.playbook import ROOT, observe, playbook
 from tests.vm.machine import Machine
 from tests.vm.memory import limited

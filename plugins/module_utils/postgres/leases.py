@@ -19,7 +19,7 @@ from ansible_collections.tandem.platform.plugins.module_utils.postgres.databases
     text,
 )
 
-ROLE_PREFIX = "tandem_lease_"  # as in plugin_utils/model/leases.py
+ROLE_PREFIX = "tandem_lease_"  # as in plugin_utils/model/platform/leases.py
 TABLES = ("timers", "timer_runs")
 
 MEMBERS_SQL = """

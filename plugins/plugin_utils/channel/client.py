@@ -28,7 +28,7 @@ from ansible import constants
 from ansible.errors import AnsibleConnectionFailure
 from ansible.utils.display import Display
 
-from .. import ansible_internals
+from ..controller import ansible_internals
 
 PLUGINS = Path(__file__).resolve().parents[2]
 PACKAGE = "ansible_collections.tandem.platform.plugins"

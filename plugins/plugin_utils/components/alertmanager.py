@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..component import Certificate, Component, Listener, Model, on
-from ..model.alerts import Hook, Objectives
+from ..model.platform.alerts import Hook, Objectives
 from ..model.project_files import absolute
 
 PORT = 9093

@@ -7,10 +7,10 @@ from __future__ import annotations
 from typing import Any
 
 from ..component import Component, Model, Placement
-from ..model.backups import S3_SECRET
-from ..model.buckets import OWNER as BUCKETS
-from ..model.buckets import secret_name
-from ..model.inventory import Host
+from ..model.platform.backups import S3_SECRET
+from ..model.platform.buckets import OWNER as BUCKETS
+from ..model.platform.buckets import secret_name
+from ..model.platform.inventory import Host
 from ..model.project_files import absolute
 from .pgbackrest import backups_view
 

@@ -7,13 +7,13 @@ from __future__ import annotations
 from typing import Any
 
 from ..component import Component, Model, Placement
-from ..model.buckets import OWNER, check_bucket_of, secret_name
-from ..model.inventory import Host
+from ..model.catalog.secret_references import reference
+from ..model.catalog.service import Service
+from ..model.catalog.service_names import BUCKET_KEY
+from ..model.platform.buckets import OWNER, check_bucket_of, secret_name
+from ..model.platform.inventory import Host
 from ..model.project_files import absolute
-from ..model.secret_references import reference
-from ..model.service import Service
-from ..model.service_links import local_services
-from ..model.service_names import BUCKET_KEY
+from ..model.rules.link_rules import local_services
 
 FOLDER = "/etc/tandem/buckets"
 

@@ -10,11 +10,11 @@ from collections.abc import Iterable
 from typing import Any
 
 from ..component import Component, Listener, Model, Placement
-from ..model.dns import Dns
-from ..model.inventory import Host, own_site_first
 from ..model.names import WILDCARD
-from ..model.public_names import Check, checks, public_names
-from ..problems import Report, did_you_mean, listing, shown
+from ..model.platform.dns import Dns
+from ..model.platform.inventory import Host, own_site_first
+from ..model.platform.public_names import Check, checks, public_names
+from ..model.problems import Report, did_you_mean, listing, shown
 
 # Without authentication: who can connect gets a public certificate for every name in the zones.
 CHALLENGES = Listener("challenges", 885, {"dns": ("edge",)}, only_root=True)

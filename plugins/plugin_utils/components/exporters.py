@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ..component import EVERY_OBSERVED_HOST, Certificate, Component, Listener, Model, on, target
-from ..model.inventory import Host
+from ..model.platform.inventory import Host
 from .valkey import COMPONENT as VALKEY
 
 SCRAPERS = {"metrics": ("obs",)}

@@ -9,15 +9,15 @@ from dataclasses import asdict
 from typing import Any
 
 from ..component import Certificate, Component, Listener, Model, allowed_clients, certificate_name, on
-from ..model.catalog import Catalog
-from ..model.gateway import gateway_view
-from ..model.inventory import Host, Inventory, own_site_first
-from ..model.parameters import check_lines
-from ..model.public_names import checks
-from ..model.service import Service
-from ..model.service_links import local_services
-from ..model.service_names import health_host, main_hostname, metrics_socket
-from ..problems import Report
+from ..model.catalog.entries import Catalog
+from ..model.catalog.service import Service
+from ..model.catalog.service_names import health_host, main_hostname, metrics_socket
+from ..model.platform.gateway import gateway_view
+from ..model.platform.inventory import Host, Inventory, own_site_first
+from ..model.platform.parameters import check_lines
+from ..model.platform.public_names import checks
+from ..model.problems import Report
+from ..model.rules.link_rules import local_services
 from .postgres import (
     LOCAL_ADDRESS,
     LOCAL_PORT,

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from ..component import Placement
-from ..model.inventory import Host, Inventory
+from ..model.platform.inventory import Host, Inventory
 
 VICTORIALOGS_PORT = 9428
 LOKI_PORT = 3100

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from ..component import Certificate, Component, Listener
-from ..model.inventory import CLASSES
+from ..model.platform.inventory import CLASSES
 from .logs import LOKI_PORT, stores_logs
 
 COMPONENT = Component(

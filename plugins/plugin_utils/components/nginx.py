@@ -8,19 +8,19 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..component import Certificate, Component, Listener, Model, on
-from ..model.catalog import Catalog
-from ..model.file_rules import STATIC, served_volume
-from ..model.interfaces import interface
-from ..model.inventory import Host
+from ..model.catalog.changes import interface
+from ..model.catalog.entries import Catalog
+from ..model.catalog.requests import STREAM_SECONDS
+from ..model.catalog.service import Service
+from ..model.catalog.service_names import main_hostname, unix_user
+from ..model.catalog.service_paths import behind_nginx, is_below, owner
 from ..model.names import covers
-from ..model.parameters import check_directives, check_lines
-from ..model.public_names import preview_wildcard
-from ..model.requests import STREAM_SECONDS
-from ..model.service import Service
-from ..model.service_names import main_hostname, unix_user
-from ..model.service_paths import behind_nginx, is_below, owner
-from ..model.wildcards import check_wildcards
-from ..problems import Report
+from ..model.platform.inventory import Host
+from ..model.platform.parameters import check_directives, check_lines
+from ..model.platform.public_names import preview_wildcard
+from ..model.problems import Report
+from ..model.rules.file_rules import STATIC, served_volume
+from ..model.rules.wildcard_rules import check_wildcards
 from .acme import acme_view, check_acme
 from .haproxy import ROUTER_ADDRESS, ROUTER_PORT, checks_edges
 from .vip import virtual_addresses

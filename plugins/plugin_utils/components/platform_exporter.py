@@ -7,11 +7,11 @@ from __future__ import annotations
 from typing import Any
 
 from ..component import EVERY_OBSERVED_HOST, Certificate, Component, Listener, Model, allowed_clients, target
-from ..model.catalog import Catalog
-from ..model.inventory import Host, Inventory, own_site_first
-from ..model.leases import DATABASE as LEASES
-from ..model.leases import platform_leases
-from ..model.timeout_profiles import ClientTimeouts
+from ..model.catalog.entries import Catalog
+from ..model.platform.inventory import Host, Inventory, own_site_first
+from ..model.platform.leases import DATABASE as LEASES
+from ..model.platform.leases import platform_leases
+from ..model.platform.timeout_profiles import ClientTimeouts
 from .haproxy import STATISTICS_PORT
 from .postgres import MONITOR_PORT, dsn
 

@@ -9,25 +9,25 @@ from typing import Any
 from urllib.parse import urlencode
 
 from ..component import CA_FILE, Certificate, Component, Listener, Model, on
-from ..model.backups import ARCHIVE_SETTINGS
-from ..model.catalog import Catalog
-from ..model.extensions import PACKAGES
-from ..model.inventory import Host, Inventory, own_site_first
-from ..model.leases import DATABASE as LEASES
-from ..model.leases import lease_role, platform_leases, takes_platform_lease
-from ..model.parameters import as_text, check_parameters
-from ..model.pools import check_pools, connection_limit, demand
+from ..model.catalog.entries import Catalog
+from ..model.catalog.extensions import PACKAGES
+from ..model.catalog.redis_instances import DATABASE as REDIS
+from ..model.catalog.redis_instances import instances
+from ..model.catalog.secret_references import reference
+from ..model.catalog.service import Service
+from ..model.catalog.service_names import owner_role, runtime_role
+from ..model.platform.backups import ARCHIVE_SETTINGS
+from ..model.platform.inventory import Host, Inventory, own_site_first
+from ..model.platform.leases import DATABASE as LEASES
+from ..model.platform.leases import lease_role, platform_leases, takes_platform_lease
+from ..model.platform.parameters import as_text, check_parameters
+from ..model.platform.pools import check_pools, connection_limit, demand
+from ..model.platform.quorum import check_postgres
+from ..model.platform.shape import check_missing
+from ..model.platform.timeout_profiles import ClientTimeouts
+from ..model.problems import Report
 from ..model.project_files import absolute
-from ..model.quorum import check_postgres
-from ..model.redis_instances import DATABASE as REDIS
-from ..model.redis_instances import instances
-from ..model.secret_references import reference
-from ..model.service import Service
-from ..model.service_links import local_services
-from ..model.service_names import owner_role, runtime_role
-from ..model.shape import check_missing
-from ..model.timeout_profiles import ClientTimeouts
-from ..problems import Report
+from ..model.rules.link_rules import local_services
 
 MONITOR_PORT, NODE_PORT = 5431, 5432
 # Ports of HAProxy on loopback that lead to the primary, and to the standby.

@@ -8,9 +8,9 @@ from pathlib import Path
 from typing import Any
 
 from ..component import Component, Listener, Model, on
-from ..model.parameters import check_parameters
+from ..model.platform.parameters import check_parameters
+from ..model.problems import Report
 from ..model.project_files import absolute
-from ..problems import Report
 
 ROLES = Path(__file__).parents[3] / "roles"
 # Flags that an inventory can't set, and what to do instead.

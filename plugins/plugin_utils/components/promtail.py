@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ..component import Certificate, Component, Listener, Model, target
-from ..model.inventory import Host
+from ..model.platform.inventory import Host
 from .logs import PROMTAIL_PORT, log_hosts, sends_logs
 
 PORT = Listener("metrics", PROMTAIL_PORT, {"metrics": ("obs",)}, last_port=PROMTAIL_PORT + 3)

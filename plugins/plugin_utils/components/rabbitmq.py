@@ -17,14 +17,14 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ..component import CA_FILE, Certificate, Component, Listener, Model, Placement
-from ..model.catalog import Catalog
-from ..model.events import Consumption
-from ..model.inventory import Host, Inventory, own_site_first
-from ..model.parameters import as_text, check_parameters
-from ..model.secret_references import reference
-from ..model.service import Service
-from ..model.service_names import broker_secret, broker_user, queue_name
-from ..problems import Report
+from ..model.catalog.entries import Catalog
+from ..model.catalog.events import Consumption
+from ..model.catalog.secret_references import reference
+from ..model.catalog.service import Service
+from ..model.catalog.service_names import broker_secret, broker_user, queue_name
+from ..model.platform.inventory import Host, Inventory, own_site_first
+from ..model.platform.parameters import as_text, check_parameters
+from ..model.problems import Report
 from .platform_exporter import forwarded_target
 
 PORT = 5671

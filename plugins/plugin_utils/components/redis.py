@@ -17,14 +17,14 @@ from ..component import (
     certificate_name,
     reserved_ports,
 )
-from ..model.inventory import Host
-from ..model.redis import in_bytes
-from ..model.redis_instances import DATABASE, Instance, check_redis, instance_of, instances
-from ..model.secret_references import reference
-from ..model.service import Service
-from ..model.service_links import local_services
-from ..model.service_names import REDIS_KEY, owner_role
-from ..problems import Report
+from ..model.catalog.redis import in_bytes
+from ..model.catalog.redis_instances import DATABASE, Instance, check_redis, instance_of, instances
+from ..model.catalog.secret_references import reference
+from ..model.catalog.service import Service
+from ..model.catalog.service_names import REDIS_KEY, owner_role
+from ..model.platform.inventory import Host
+from ..model.problems import Report
+from ..model.rules.link_rules import local_services
 from .postgres import LOCAL_ADDRESS, NODE_PORT, REDIS_AGENT, runs_redis
 
 USER = "tandem-redis"

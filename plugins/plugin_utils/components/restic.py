@@ -8,11 +8,11 @@ from pathlib import PurePosixPath
 from typing import Any
 
 from ..component import Certificate, Component, Listener, Model, Placement
-from ..model.catalog_values import BACKED_UP
-from ..model.inventory import Host
-from ..model.redis_instances import backup_folder, instances
-from ..model.service import Service, backed_up
-from ..model.service_links import local_services
+from ..model.catalog.redis_instances import backup_folder, instances
+from ..model.catalog.service import Service, backed_up
+from ..model.catalog.values import BACKED_UP
+from ..model.platform.inventory import Host
+from ..model.rules.link_rules import local_services
 from .pgbackrest import backups_view
 
 DAYS_PER_FULL_BACKUP = 7

@@ -8,25 +8,25 @@ from collections.abc import Iterator
 from typing import Any
 
 from ..component import Component, Model, on, target
-from ..model.autoscaling import autoscale_view
-from ..model.catalog import Catalog
-from ..model.catalog_values import BACKED_UP
-from ..model.copy_rules import is_isolated
-from ..model.image_rules import image_view
-from ..model.interfaces import interface
-from ..model.inventory import Host
-from ..model.project_files import absolute
-from ..model.redis_instances import instance_of
-from ..model.service import Service
-from ..model.service_credentials import internal_tokens, secret_view
-from ..model.service_links import called_urls, local_services
-from ..model.service_names import (
+from ..model.catalog.autoscaling import autoscale_view
+from ..model.catalog.changes import interface
+from ..model.catalog.entries import Catalog
+from ..model.catalog.redis_instances import instance_of
+from ..model.catalog.service import Service
+from ..model.catalog.service_credentials import internal_tokens, secret_view
+from ..model.catalog.service_names import (
     REPLACEABLE_NAMES,
     health_host,
     own_environment,
     replaceable_names,
     unix_user,
 )
+from ..model.catalog.values import BACKED_UP
+from ..model.platform.inventory import Host
+from ..model.project_files import absolute
+from ..model.rules.copy_rules import is_isolated
+from ..model.rules.image_rules import image_view
+from ..model.rules.link_rules import called_urls, local_services
 from .haproxy import METRICS_PORT
 from .postgres import LOCAL_PORT, LOCAL_READ_PORT, lease_view, service_database
 

@@ -10,13 +10,13 @@ from __future__ import annotations
 from typing import Any
 
 from ..component import CA_FILE, Certificate, Component, Listener, Model, Placement
-from ..model.catalog import Catalog
-from ..model.inventory import Host, own_site_first
-from ..model.parameters import as_text, check_parameters
-from ..model.secret_references import reference
-from ..model.service import Service
-from ..model.service_names import valkey_secret
-from ..problems import Report
+from ..model.catalog.entries import Catalog
+from ..model.catalog.secret_references import reference
+from ..model.catalog.service import Service
+from ..model.catalog.service_names import valkey_secret
+from ..model.platform.inventory import Host, own_site_first
+from ..model.platform.parameters import as_text, check_parameters
+from ..model.problems import Report
 
 PORT = 6379
 EXPORTER = "valkey/tandem_exporter"  # path of its password in the store

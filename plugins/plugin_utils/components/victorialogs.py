@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ..component import Certificate, Component, Listener, Model, target
-from ..model.inventory import CLASSES, Host
+from ..model.platform.inventory import CLASSES, Host
 from .logs import VICTORIALOGS_PORT, log_hosts, stores_logs
 
 JOB = "victorialogs"

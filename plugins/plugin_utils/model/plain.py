@@ -10,8 +10,8 @@ from functools import partial
 from operator import getitem
 from typing import Any
 
-from ..problems import Report
-from ..yaml_source import Texts, is_changed_by_yaml, place
+from ..controller.yaml_source import Texts, is_changed_by_yaml, place
+from .problems import Report
 
 ENVIRONMENT = re.compile(r"services(_override)?\.[^.]+\.environment")
 TRUTH_VALUE = (

@@ -8,7 +8,7 @@ import ipaddress
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ..model.networks import INTERNET, METADATA, PRIVATE, Destination, parsed
+from ..model.catalog.networks import INTERNET, METADATA, PRIVATE, Destination, parsed
 
 MOST_LINES = 20
 REFUSED, ALLOWED = "refused", "platform_firewall.isolation would refuse"

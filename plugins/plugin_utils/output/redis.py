@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ...module_utils.redis_status import State, is_synced
-from ..model.redis_instances import backup_folder
-from ..problems import did_you_mean, listing
+from ..model.catalog.redis_instances import backup_folder
+from ..model.problems import did_you_mean, listing
 
 ALMOST_FULL = 0.8  # as in the alert RedisMemoryAlmostFull
 REPLACES = "All keys in the Redis of {service} are replaced, on {host}. Its clients are disconnected for some seconds."

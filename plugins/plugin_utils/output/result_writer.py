@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import partial
 
-from .. import background
+from ..controller import background
 
 INTERRUPTED = "interrupted"
 WRITE_SECONDS = 10  # for each host

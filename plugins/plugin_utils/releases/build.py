@@ -40,9 +40,9 @@ from . import (
     pip,
     programs,
     runtimes,
-    sites,
     static_files,
 )
+from . import static_sites
 from .backend import build_lock
 from .boundary import Boundary, BoundaryError
 from .cache import Cache
@@ -224,7 +224,7 @@ def _check_python(item: Inputs) -> None:
 
 ERRORS = (
     *(SourceError, LockError, WheelError, pip.PipError, BoundaryError, SandboxError),
-    *(assets.AssetsError, npm.NpmError, programs.ProgramError, git.GitError, sites.SiteError),
+    *(assets.AssetsError, npm.NpmError, programs.ProgramError, git.GitError, static_sites.SiteError),
     *(images.ImageError, dockerfiles.DockerfileError, runtimes.RuntimeLockError),
 )
 
@@ -306,7 +306,7 @@ class _Maker:
         with tempfile.TemporaryDirectory(prefix="tandem-build-") as place:
             folder, archive = Path(place, "source"), Path(place, "static.tar")
             copy_files(item.app.folder, item.files, folder)
-            sites.pack(sites.build(folder, self.cache, self.sandbox), archive)
+            static_sites.pack(static_sites.build(folder, self.cache, self.sandbox), archive)
             self.cache.add_static(item.static, archive)
 
     def _pack(self, item: Inputs) -> tuple[list[Wheel], dict[str, str]]:

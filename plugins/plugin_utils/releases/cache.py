@@ -32,7 +32,7 @@ from packaging.utils import parse_wheel_filename
 
 from ...module_utils.services import trees
 from ...module_utils.services.releases import LAYER
-from ..user_cache import user_cache
+from ..controller.user_cache import user_cache
 from .target import Target
 from .wheel import Wheel, digest_of, identify
 

@@ -12,7 +12,7 @@ from typing import Any
 
 from ...module_utils.services import layers
 from ...module_utils.services.releases import LAYER
-from . import sites
+from . import static_sites
 from .cache import Cache
 from .wheel import Wheel, WheelError
 
@@ -41,7 +41,7 @@ def pack(description: Mapping[str, Any], cache: Cache) -> None:
                     f"static_files names {folder}, and the release has no files there. Next: name the folder that "
                     "the build commands write, such as Django's STATIC_ROOT"
                 )
-        sites.pack(top, Path(place, "files.tar"))
+        static_sites.pack(top, Path(place, "files.tar"))
         cache.add_static(archive(description, cache).stem, Path(place, "files.tar"))
 
 

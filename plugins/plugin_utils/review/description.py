@@ -9,7 +9,7 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ..derive import Inputs
+from ..derivation.derive import Inputs
 from ..model.merge import merged
 
 # They concern only the controller.

@@ -11,11 +11,11 @@ import re
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ..model.copied_environment import CONSTANT, CREDENTIAL
-from ..model.database_references import with_database
-from ..model.environments import combined, fixed
-from ..model.secret_references import REFERENCE
-from ..model.service_names import REPLACEABLE_NAMES
+from ..model.catalog.secret_references import REFERENCE
+from ..model.catalog.service_names import REPLACEABLE_NAMES
+from ..model.copies.variables import CONSTANT, CREDENTIAL
+from ..model.environment.database_references import with_database
+from ..model.environment.environments import combined, fixed
 from .revision import parse_environment
 
 # Long enough for Django's checks.

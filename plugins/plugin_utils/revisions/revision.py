@@ -20,10 +20,10 @@ from typing import Any
 
 from ...module_utils.services import programs
 from ...module_utils.services.environment_files import environment_text
-from ..model.database_references import with_database
-from ..model.env_files import no_variables, read_env_file
-from ..model.environments import combined, fixed, with_secrets, without_unknown_secrets
-from ..model.references import Lookup
+from ..model.environment.database_references import with_database
+from ..model.environment.env_files import no_variables, read_env_file
+from ..model.environment.environments import combined, fixed, with_secrets, without_unknown_secrets
+from ..model.environment.references import Lookup
 from ..releases.runtimes import SYSTEM_CERTIFICATES
 from . import images, supervised, timers
 from .header_limits import header_limits

@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from ..model.schedules import with_zone
+from ..model.catalog.schedules import with_zone
 
 # The shortest lease: a renewal every sixth of it, a few failed ones, and the time to end a job, must fit in.
 SHORTEST_LEASE = 20

@@ -8,7 +8,7 @@ import time
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ..version import is_older, update_commands
+from ..controller.version import is_older
 from .store import SecretError
 
 # By host what the module `secret_copy` read there.
@@ -23,7 +23,7 @@ def check_version(seen: Seen, version: str) -> None:
             if deployment and is_older(version, deployment["tandem"]):
                 raise SecretError(
                     f"{host} was deployed with Tandem {deployment['tandem']}, and this is {version}. {UNCHANGED} "
-                    f"{update_commands()}"
+                    "install that version or a later one (docs/upgrading.md)"
                 )
 
 

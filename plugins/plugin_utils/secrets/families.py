@@ -10,7 +10,7 @@ import time
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from ..problems import did_you_mean, listing
+from ..model.problems import did_you_mean, listing
 from . import authority, rotation, signing_keys
 from .store import SecretError, Store
 

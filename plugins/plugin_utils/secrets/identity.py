@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible.parsing.vault import VaultLib, VaultSecret
 
-from ..ansible_internals import vault
+from ..controller.ansible_internals import vault
 from . import recovery_keys
 from .private_files import make_private_directories, write_private
 from .store import SecretError

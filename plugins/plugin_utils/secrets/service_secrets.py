@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ..problems import did_you_mean
+from ..model.problems import did_you_mean
 from . import identity
 from .private_files import files_of, write_private
 from .store import PROVIDED, SecretError, Store

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.secret_copy import Histories, replaced_keys
-from ..version import collection_version
+from ..controller.version import collection_version
 from . import archive, comparison, first_format, guarded, identity, published, recovery_keys
 from .comparison import UNCHANGED, Seen
 from .identity import Identity

@@ -19,7 +19,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ..problems import did_you_mean, listing
+from ..model.problems import did_you_mean, listing
 from .store import SecretError, Store, generate, public_key
 from .token_keys import public_keys
 

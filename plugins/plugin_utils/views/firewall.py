@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from ..component import Listener, Model
-from ..model.inventory import Host
+from ..model.platform.inventory import Host
 
 
 def firewall_view(host: Host, model: Model) -> list[dict[str, Any]]:

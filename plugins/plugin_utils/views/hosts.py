@@ -8,10 +8,10 @@ from collections.abc import Iterable
 from typing import Any
 
 from ..component import Certificate, Component, Model, certificate_name
-from ..model.inventory import Host, Inventory
+from ..model.platform.inventory import Host, Inventory
+from ..model.platform.public_names import certified_names
+from ..model.platform.settings import Platform
 from ..model.project_files import absolute
-from ..model.public_names import certified_names
-from ..model.settings import Platform
 
 COMMON_NAME_LENGTH = 64  # X.520's limit
 

@@ -8,9 +8,9 @@ from typing import Any
 
 from ..component import Model
 from ..components.logs import LOKI_PORT, VICTORIALOGS_PORT, log_hosts
-from ..model.catalog import Catalog
-from ..model.inventory import Host, Inventory
-from ..model.service_links import local_services
+from ..model.catalog.entries import Catalog
+from ..model.platform.inventory import Host, Inventory
+from ..model.rules.link_rules import local_services
 
 NGINX_LOGS = ("/var/log/nginx/access.log", "/var/log/nginx/error.log")
 

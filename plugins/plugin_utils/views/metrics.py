@@ -12,9 +12,9 @@ from ..components.alertmanager import PORT as ALERTMANAGER_PORT
 from ..components.dns import QUERIES, name_servers
 from ..components.platform_exporter import forwarded_target
 from ..components.valkey import EXPORTER_CALLER, valkey_hosts
-from ..model.catalog import Catalog
-from ..model.inventory import Host
-from ..model.settings import Platform
+from ..model.catalog.entries import Catalog
+from ..model.platform.inventory import Host
+from ..model.platform.settings import Platform
 
 EDGE_PAGE = "/.well-known/tandem/edge"
 

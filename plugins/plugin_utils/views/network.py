@@ -17,14 +17,23 @@ from ...module_utils.socket_hooks.rules import OWN_ADDRESSES, own_address
 from ..component import Component, Listener, Model
 from ..components.postgres import LOCAL_PORT, LOCAL_READ_PORT, NODE_PORT, PLAIN_ADDRESS
 from ..components.vip import virtual_addresses
-from ..model.copy_rules import is_isolated
-from ..model.inventory import Host
-from ..model.leases import takes_platform_lease
-from ..model.networks import INTERNET, LOOPBACK, METADATA, PRIVATE, Network, destination, is_metadata, parsed
-from ..model.redis_instances import instances
-from ..model.service import Service
-from ..model.service_links import local_services
-from ..model.service_names import build_user, unix_user
+from ..model.catalog.networks import (
+    INTERNET,
+    LOOPBACK,
+    METADATA,
+    PRIVATE,
+    Network,
+    destination,
+    is_metadata,
+    parsed,
+)
+from ..model.catalog.redis_instances import instances
+from ..model.catalog.service import Service
+from ..model.catalog.service_names import build_user, unix_user
+from ..model.platform.inventory import Host
+from ..model.platform.leases import takes_platform_lease
+from ..model.rules.copy_rules import is_isolated
+from ..model.rules.link_rules import local_services
 
 # Ports that the kernel gives to listeners without a number, such as those between a program's own processes.
 FIRST_FREE_PORT, LAST_FREE_PORT = 32768, 60999

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from ..component import Model
 from ..components.exporters import exporters_view
-from ..model.inventory import Host
+from ..model.platform.inventory import Host
 
 PACKAGES = {
     "alertmanager": ("prometheus-alertmanager",),

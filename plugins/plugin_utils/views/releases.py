@@ -7,21 +7,21 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from ..model.catalog import Catalog
-from ..model.image_rules import commands
-from ..model.project_files import absolute
-from ..model.release_values import OF_DOCKERFILE
-from ..model.secret_references import reference
-from ..model.service import Service, mounts
-from ..model.service_links import called_urls
-from ..model.service_names import (
+from ..model.catalog.entries import Catalog
+from ..model.catalog.release_values import OF_DOCKERFILE
+from ..model.catalog.secret_references import reference
+from ..model.catalog.service import Service, mounts
+from ..model.catalog.service_names import (
     REPLACEABLE_NAMES,
     build_user,
     derived_names,
     own_environment,
     replaceable_names,
 )
-from ..model.settings import Platform
+from ..model.platform.settings import Platform
+from ..model.project_files import absolute
+from ..model.rules.image_rules import commands
+from ..model.rules.link_rules import called_urls
 
 RUNTIMES = "runtimes"  # the folder with their locks
 NOWHERE = "127.0.0.1:9"  # the port of the discard protocol

@@ -8,9 +8,9 @@ from typing import Any
 
 from ..component import Model
 from ..components.backup_copy import provided_secrets_view
-from ..model.gateway import api_clients, gateway_view
-from ..model.service import Service
-from ..model.service_credentials import internal_tokens, secret_view
+from ..model.catalog.service import Service
+from ..model.catalog.service_credentials import internal_tokens, secret_view
+from ..model.platform.gateway import api_clients, gateway_view
 from .hosts import certificates_view
 
 KEY = "ec-p256"

@@ -7,9 +7,9 @@ from __future__ import annotations
 from typing import Any
 
 from ..component import Model
-from ..model.inventory import Host
-from ..model.public_names import public_names
-from ..model.service_links import local_services
+from ..model.platform.inventory import Host
+from ..model.platform.public_names import public_names
+from ..model.rules.link_rules import local_services
 
 
 def server_view(host: Host, model: Model) -> dict[str, Any]:

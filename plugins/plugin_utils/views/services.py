@@ -7,12 +7,12 @@ from __future__ import annotations
 from typing import Any
 
 from ..component import Model
-from ..model.catalog import Catalog
-from ..model.image_rules import image_app
+from ..model.catalog.entries import Catalog
+from ..model.catalog.service import PYTHON, source_kind
 from ..model.names import example
+from ..model.platform.settings import Platform
 from ..model.project_files import absolute
-from ..model.service import PYTHON, source_kind
-from ..model.settings import Platform
+from ..model.rules.image_rules import image_app
 from .releases import release_settings
 
 

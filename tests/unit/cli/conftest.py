@@ -6,7 +6,9 @@ import subprocess
 import pytest
 from click.testing import CliRunner
 
-from tandem_cli import commands, hosts, running
+from tandem_cli import commands
+from tandem_cli.runner import running
+from tandem_cli.scaffold import hosts
 
 
 class Playbook:

@@ -5,8 +5,9 @@ import re
 import pytest
 import yaml
 
-from tandem_cli import addressing, hosts, new
-from tandem_cli.hosts import Server
+from tandem_cli.commands import new
+from tandem_cli.scaffold import addressing, hosts
+from tandem_cli.scaffold.hosts import Server
 
 PUBLIC, OTHER = "192.0.2.1", "198.51.100.1"
 ANSWER = """\

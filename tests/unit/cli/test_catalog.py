@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tandem_cli import catalog
-from tandem_cli.application import Application
+from tandem_cli.scaffold import catalog
+from tandem_cli.scaffold.application import Application
 
 ENTRY = "shop:\n  app: shop\n"
 

@@ -10,10 +10,11 @@ import pytest
 import yaml
 from click.testing import CliRunner
 
-from tandem_cli import commands, hosts
-from tandem_cli.compose import reading
-from tandem_cli.compose.syntax import ComposeError
-from tandem_cli.compose.writing import Import
+from tandem_cli import commands
+from tandem_cli.scaffold import hosts
+from tandem_cli.scaffold.compose import reading
+from tandem_cli.scaffold.compose.syntax import ComposeError
+from tandem_cli.scaffold.compose.writing import Import
 from tests.support.code_blocks import code_blocks
 from tests.unit.cli.test_new import CATALOG
 

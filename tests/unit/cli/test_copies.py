@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tandem_cli import copies
+from tandem_cli.commands import copy as copies
 from tests.unit.cli.conftest import Playbook
 
 ROOT = Path(__file__).resolve().parents[3]

@@ -3,7 +3,7 @@
 import pytest
 import yaml
 
-from tandem_cli import new
+from tandem_cli.commands import new
 from tests.unit.cli.conftest import Playbook
 
 ONE = ("--name=shop.example.org", "--hosts=192.0.2.1", "--app=", "--operators=192.0.2.0/24")

@@ -5,9 +5,9 @@ import json
 import pytest
 import yaml
 
-from tandem_cli import catalog
-from tandem_cli.application import NotLocked, label
-from tandem_cli.projects import read_application
+from tandem_cli.scaffold import catalog
+from tandem_cli.scaffold.application import NotLocked, label
+from tandem_cli.scaffold.projects import read_application
 from tests.support.projects import write
 
 FLASK = "from flask import Flask\napp = Flask(__name__)\n"

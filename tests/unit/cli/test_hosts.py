@@ -2,7 +2,7 @@
 
 import os
 
-from tandem_cli import hosts
+from tandem_cli.scaffold import hosts
 
 
 def test_the_memory_of_a_host_comes_by_ssh(tmp_path, monkeypatch):

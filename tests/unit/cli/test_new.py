@@ -11,7 +11,9 @@ import pytest
 import yaml
 from click.testing import CliRunner
 
-from tandem_cli import commands, hosts, inventory, networks, new
+from tandem_cli import commands
+from tandem_cli.commands import new
+from tandem_cli.scaffold import hosts, inventory, networks
 from tests.unit.cli.conftest import Playbook
 
 ROOT = Path(__file__).resolve().parents[3]

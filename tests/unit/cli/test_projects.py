@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from tandem_cli.application import NotLocked, NotReady
-from tandem_cli.projects import read_application
-from tandem_cli.python_entries import UVICORN, drivers
+from tandem_cli.scaffold.application import NotLocked, NotReady
+from tandem_cli.scaffold.projects import read_application
+from tandem_cli.scaffold.python_entries import UVICORN, drivers
 
 ROOT = Path(__file__).resolve().parents[3]
 FLASK = "from flask import Flask\napp = Flask(__name__)\n"

@@ -11,7 +11,7 @@ import click
 import pytest
 from click.testing import CliRunner
 
-from tandem_cli import secrets
+from tandem_cli.commands import secrets
 
 ROOT = Path(__file__).resolve().parents[3]
 SAVED = {

@@ -8,7 +8,7 @@ import click
 import pytest
 from ansible_collections.tandem.platform.plugins.plugin_utils.output.progress import failure_text
 
-from tandem_cli import running, sudo
+from tandem_cli.runner import running, sudo
 
 OPTIONS = {"inventory": ["inventory"], "check": False, "diff": False, "verbose": 0, "extra_vars": []}
 

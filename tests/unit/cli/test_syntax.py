@@ -2,7 +2,7 @@
 
 import pytest
 
-from tandem_cli.syntax import PARSER_ERROR, errors, sources
+from tandem_cli.runner.syntax import PARSER_ERROR, errors, sources
 
 from .conftest import Playbook
 

@@ -12,7 +12,8 @@ import pytest
 from click.testing import CliRunner
 
 from lab.world import mail
-from tandem_cli import commands, running
+from tandem_cli import commands
+from tandem_cli.runner import running
 from tests.unit.cli.conftest import Playbook
 
 ROOT = Path(__file__).resolve().parents[3]

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.derive import Inputs, derive
+from ansible_collections.tandem.platform.plugins.plugin_utils.derivation.derive import Inputs, derive
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.project_files import ControllerFiles
 
 PREFIX = "platform_"

@@ -5,9 +5,11 @@ They are found by the name of the field or of the function that checks it. A fun
 
 from __future__ import annotations
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.alerts import Email
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.apt_repositories import AptRepository
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.dns import VirtualIp
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform.alerts import Email
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform.apt_repositories import (
+    AptRepository,
+)
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform.dns import VirtualIp
 
 from tests.unit.configurations.project import LONG_NAME
 from tests.unit.configurations.secrets import HOOK

@@ -11,10 +11,12 @@ import random
 import types
 from typing import Annotated, ClassVar, Literal, Union, get_args, get_origin
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.events import Consumption
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.release_values import OF_DOCKERFILE
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.service import Service
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.settings import Platform
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.events import Consumption
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.release_values import (
+    OF_DOCKERFILE,
+)
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.service import Service
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform.settings import Platform
 from pydantic import BaseModel
 
 from tests.unit.configurations.example import PREFIX, Example

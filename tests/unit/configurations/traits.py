@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Annotated, Literal, get_args, get_origin
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.service import Service
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.settings import Platform
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.service import Service
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform.settings import Platform
 from pydantic import BaseModel
 
 from tests.unit.configurations.example import PREFIX

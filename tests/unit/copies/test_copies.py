@@ -2,8 +2,9 @@
 
 import pytest
 import yaml
-from ansible_collections.tandem.platform.plugins.plugin_utils.model import copies, earlier_previews
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.service import Service
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.service import Service
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.copies import earlier_previews
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.copies import entries as copies
 
 CATALOG = yaml.safe_load("""
 shop:

@@ -4,9 +4,13 @@ import copy
 from dataclasses import asdict
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.derive import Inputs, derive
-from ansible_collections.tandem.platform.plugins.plugin_utils.model import copies, previews
-from ansible_collections.tandem.platform.plugins.plugin_utils.previews import derive_all, service_of
+from ansible_collections.tandem.platform.plugins.plugin_utils.derivation.derive import Inputs, derive
+from ansible_collections.tandem.platform.plugins.plugin_utils.derivation.previews import (
+    derive_all,
+    service_of,
+)
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.copies import entries as copies
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.copies import previews
 
 from tests.unit.copies.test_copies import target
 from tests.unit.derive.conftest import PROJECT, Table

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.tandem.platform.plugins.module_utils import previews
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.previews import added, name_of
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.copies.previews import added, name_of
 
 ROOT = Path(__file__).resolve().parents[3]
 NAME = name_of("shop", "feature/cart")

@@ -4,10 +4,10 @@ import copy
 from dataclasses import asdict, replace
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.derive import Inputs, derive
-from ansible_collections.tandem.platform.plugins.plugin_utils.model import previews
+from ansible_collections.tandem.platform.plugins.plugin_utils.derivation.derive import Inputs, derive
+from ansible_collections.tandem.platform.plugins.plugin_utils.derivation.previews import derive_all
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.copies import previews
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.names import is_dns_label
-from ansible_collections.tandem.platform.plugins.plugin_utils.previews import derive_all
 
 from tests.unit.derive.conftest import Table
 

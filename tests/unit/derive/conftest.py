@@ -231,7 +231,7 @@ class Case:
         return self
 
     def derive(self):
-        from ansible_collections.tandem.platform.plugins.plugin_utils.derive import Inputs, derive
+        from ansible_collections.tandem.platform.plugins.plugin_utils.derivation.derive import Inputs, derive
 
         inputs = Inputs(self.platform, self.services, self.override, self.groups, self.hosts)
         return derive(inputs, Table(self.files))

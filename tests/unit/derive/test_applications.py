@@ -1,7 +1,9 @@
 """Keys for applications that were not written for the platform: builds, static files, uploads, the database's parts."""
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.database_references import with_database
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.environment.database_references import (
+    with_database,
+)
 from ansible_collections.tandem.platform.plugins.plugin_utils.revisions.build_variables import (
     PLACEHOLDER,
     build_variables,

@@ -1,7 +1,7 @@
 """Buckets of S3 stores: what services and hosts get, and what is refused."""
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.environments import combined
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.environment.environments import combined
 
 STORE = {"endpoint": "https://s3.example.org", "bucket": "shop-uploads", "access_key_id": "AKIA"}
 PATH = "services/platform_buckets/my_uploads_secret_key"

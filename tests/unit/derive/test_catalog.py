@@ -3,8 +3,8 @@
 import copy
 
 import pytest
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.service import source_kind
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.merge import contains, merged
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.service import source_kind
 
 
 def test_merge_is_deep_and_null_removes():

@@ -1,7 +1,7 @@
 """A service of a Compose file: each key that does not exist here is refused with what to write instead."""
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.compose_keys import FIXES
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.service import Service
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.compose_keys import FIXES
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.service import Service
 
 
 def test_each_key_of_a_compose_file_has_its_fix(case):

@@ -1,8 +1,8 @@
 """A schedule of a crontab is refused with its equivalent for systemd."""
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.cron import as_calendar
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.schedules import calendar_problem
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.cron import as_calendar
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.schedules import calendar_problem
 
 
 @pytest.mark.parametrize(

@@ -5,18 +5,15 @@ import re
 import pytest
 from ansible_collections.tandem.platform.plugins.plugin_utils.component import load_components
 from ansible_collections.tandem.platform.plugins.plugin_utils.components.rabbitmq import RETRY_DELAYS_MS
-from ansible_collections.tandem.platform.plugins.plugin_utils.model import (
-    catalog,
-    settings,
-    timeout_profiles,
-)
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.service_names import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog import entries as catalog
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.service_names import (
     BROKER_NAMES,
     VALKEY_NAMES,
 )
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform import settings, timeout_profiles
 from ansible_collections.tandem.platform.plugins.plugin_utils.output.config_view import PLATFORM_VIEWS
 
-from tests.tools import keys, ports
+from tools import keys, ports
 
 
 def models(model):
@@ -38,7 +35,7 @@ def words(text):
 
 def test_tables_of_keys():
     stale = [path.name for path, rendered in keys.pages().items() if path.read_text() != rendered]
-    assert stale == [], "run: .venv/bin/python -m tests.tools.keys"
+    assert stale == [], "run: .venv/bin/python -m tools.keys"
 
 
 # The keys of Platform are variables with a prefix, and the last two are not written by users.
@@ -73,7 +70,7 @@ def test_views_and_profiles(words):
 
 
 def test_ports():
-    assert ports.DOCUMENT.read_text() == ports.render(), "run: .venv/bin/python -m tests.tools.ports"
+    assert ports.DOCUMENT.read_text() == ports.render(), "run: .venv/bin/python -m tools.ports"
 
 
 def test_what_services_are_told_of_the_broker(words):

@@ -9,11 +9,12 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.tandem.platform.plugins.plugin_utils.model import plain
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.env_files import read_env_file
-from ansible_collections.tandem.platform.plugins.plugin_utils.problems import Report
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.environment.env_files import read_env_file
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.problems import Report
 from click.testing import CliRunner
 
-from tandem_cli import commands, running, yaml_limits
+from tandem_cli import commands
+from tandem_cli.runner import running, yaml_limits
 
 ROOT = Path(__file__).resolve().parents[3]
 

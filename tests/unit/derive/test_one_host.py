@@ -1,7 +1,9 @@
 """Processes that run on one host of the platform: what is refused, what hosts and the database get."""
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.celery_commands import celery_scheduler
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.celery_commands import (
+    celery_scheduler,
+)
 
 BEAT = {"app": "sweep==1", "hosts": "app", "command": ["celery", "-A", "notes", "beat"], "run_on": "one_host"}
 ROLE = "tandem_lease_beat"

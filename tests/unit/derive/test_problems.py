@@ -1,6 +1,6 @@
 """All problems at once, each readable; the nearest known word; warnings."""
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.problems import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.problems import (
     Problem,
     nearest,
     shown,

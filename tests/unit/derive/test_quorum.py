@@ -1,8 +1,8 @@
 """The general rule of voters."""
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.quorum import check_voters
-from ansible_collections.tandem.platform.plugins.plugin_utils.problems import Report
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform.quorum import check_voters
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.problems import Report
 
 
 @pytest.mark.parametrize(

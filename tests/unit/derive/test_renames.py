@@ -4,7 +4,7 @@ import json
 
 import pytest
 from ansible_collections.tandem.platform.plugins.module_utils.services import cleanup, host
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.previews import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.copies.previews import (
     Original,
     Preview,
     Previews,

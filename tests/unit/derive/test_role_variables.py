@@ -1,7 +1,7 @@
 """Variables of roles in an inventory are checked before any host is changed."""
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.role_variables import refused
+from ansible_collections.tandem.platform.plugins.plugin_utils.derivation.role_variables import refused
 
 
 class LaterError(Exception):

@@ -1,13 +1,13 @@
 """Schedules and time spans: what systemd takes (each case was tried with it), and the checker that asks it."""
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.calendars import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.calendars import (
     controller_calendar,
     systemd_calendar,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.schedules import calendar_problem
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.schedules import calendar_problem
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.service import Service
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.schema import read
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.service import Service
 
 TAKEN = [
     *("daily", "Hourly", "semi-annually", "09:00", "9:00:00", "*-*-* 09:00:00", "*:0/15", "*:*:*"),

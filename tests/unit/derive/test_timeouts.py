@@ -1,17 +1,17 @@
 """The profiles keep what they promise on paper; measurements are the lab's."""
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.timeout_profiles import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform.timeout_profiles import (
     FAST,
     PROFILES,
     WIDE,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.timeouts import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform.timeouts import (
     SLACK_MS,
     check_safety,
     choose,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.problems import Report
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.problems import Report
 
 
 @pytest.mark.parametrize("name", ["fast", "normal", "wide"])

@@ -4,7 +4,7 @@ import json
 from urllib.parse import parse_qsl, urlsplit
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.backups import ARCHIVE_SETTINGS
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform.backups import ARCHIVE_SETTINGS
 
 
 def view(case, host):

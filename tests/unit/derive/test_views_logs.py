@@ -62,7 +62,10 @@ def test_loki_instead_of_victorialogs(case, logs):
 
 def test_of_several_hosts_in_a_site_the_first():
     from ansible_collections.tandem.platform.plugins.plugin_utils.components.logs import log_hosts
-    from ansible_collections.tandem.platform.plugins.plugin_utils.model.inventory import Host, Inventory
+    from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform.inventory import (
+        Host,
+        Inventory,
+    )
 
     names = (("a", "msk", "app"), ("b", "msk", "obs"), ("c", "spb", "obs"), ("d", "msk", "obs"))
     hosts = [

@@ -29,7 +29,10 @@ def test_one_instance_per_site(case):
 
 
 def test_of_several_hosts_in_a_site_the_first(case):
-    from ansible_collections.tandem.platform.plugins.plugin_utils.model.inventory import Host, Inventory
+    from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform.inventory import (
+        Host,
+        Inventory,
+    )
 
     def host(name, site, *classes):
         return Host(name, site, "10.0.0.1", None, None, f"{name}.example.org", classes)

@@ -13,7 +13,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible.template import Templar, trust_as_template
 from ansible.utils.display import Display
-from ansible_collections.tandem.platform.plugins.plugin_utils import ansible_internals as internals
+from ansible_collections.tandem.platform.plugins.plugin_utils.controller import ansible_internals as internals
 from packaging.specifiers import SpecifierSet
 
 ROOT = Path(__file__).resolve().parents[3]

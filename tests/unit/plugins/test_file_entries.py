@@ -1,7 +1,7 @@
 """Arguments of the files task."""
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.file_entries import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.actions.file_entries import (
     EntryError,
     notifications,
     parse,

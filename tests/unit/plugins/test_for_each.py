@@ -1,7 +1,7 @@
 """Entries of files and units that are the same for each item of a list."""
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.for_each import for_each
+from ansible_collections.tandem.platform.plugins.plugin_utils.actions.for_each import for_each
 
 SITES = [{"site": "msk", "port": 1}, {"site": "spb", "port": 2}]
 

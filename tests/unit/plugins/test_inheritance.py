@@ -4,7 +4,7 @@ import gc
 import subprocess
 import sys
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.output import inheritance
+from ansible_collections.tandem.platform.plugins.plugin_utils.controller import preload
 
 from tests.support.playbook import ROOT
 
@@ -14,7 +14,7 @@ import sys
 from ansible.plugins.loader import filter_loader, init_plugin_loader
 init_plugin_loader([sys.argv[1]])
 from ansible_collections.tandem.platform.plugins.plugin_utils.output import inheritance
-inheritance.load_common()
+preload.load_common()
 assert "map" in filter_loader._cached_non_collection_wrappers
 assert "ansible_collections.tandem.platform.plugins.filter.status_report" in sys.modules
 """
@@ -26,7 +26,7 @@ def test_the_common_template_is_sound_and_loads_the_filters():
 
 def test_present_objects_are_no_longer_collected():
     before = gc.get_freeze_count()
-    inheritance.keep_memory_shared()
+    preload.keep_memory_shared()
     try:
         assert gc.get_freeze_count() > before
     finally:

@@ -3,7 +3,7 @@
 import socket
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.reachability import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.controller.reachability import (
     Target,
     targets_of,
     unreachable,

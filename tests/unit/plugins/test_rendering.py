@@ -5,7 +5,7 @@ from ansible.errors import AnsibleActionFail
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 from ansible.utils.display import Display
-from ansible_collections.tandem.platform.plugins.plugin_utils import rendering
+from ansible_collections.tandem.platform.plugins.plugin_utils.actions import rendering
 
 VARIABLES = {"nothing": None, "alias": trust_as_template("{{ nothing }}"), "word": "a"}
 

@@ -6,7 +6,11 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.derive import Derivation, Inputs, derive
+from ansible_collections.tandem.platform.plugins.plugin_utils.derivation.derive import (
+    Derivation,
+    Inputs,
+    derive,
+)
 
 Platform = Mapping[str, Any]
 KEY = "-----BEGIN PGP PUBLIC KEY BLOCK-----\n\nmDMEZ\n-----END PGP PUBLIC KEY BLOCK-----\n"

@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 from ansible_collections.tandem.platform.plugins.module_utils import deployment_record
 from ansible_collections.tandem.platform.plugins.module_utils.services import host
-from ansible_collections.tandem.platform.plugins.plugin_utils.derive import Inputs
-from ansible_collections.tandem.platform.plugins.plugin_utils.previews import derive_all
+from ansible_collections.tandem.platform.plugins.plugin_utils.derivation.derive import Inputs
+from ansible_collections.tandem.platform.plugins.plugin_utils.derivation.previews import derive_all
 from ansible_collections.tandem.platform.plugins.plugin_utils.review import record
 from ansible_collections.tandem.platform.plugins.plugin_utils.review.changes import changes
 from ansible_collections.tandem.platform.plugins.plugin_utils.review.description import describe

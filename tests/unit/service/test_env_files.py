@@ -9,7 +9,7 @@ from random import Random
 
 import pytest
 from ansible_collections.tandem.platform.plugins.module_utils.services import environment_files
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.env_files import read_env_file
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.environment.env_files import read_env_file
 from ansible_collections.tandem.platform.plugins.plugin_utils.revisions.revision import (
     RevisionError,
     environment_text,

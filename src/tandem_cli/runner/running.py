@@ -1,0 +1,209 @@
+"""Run playbooks of the collection, with a log each, and the hooks around a deployment."""
+
+from __future__ import annotations
+
+import gc
+import json
+import os
+import select
+import signal
+import subprocess
+import sys
+import time
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any, NoReturn
+
+import click
+
+from tandem_cli.runner import collection, sudo, yaml_limits
+from tandem_cli.runner.locales import utf8
+from tandem_cli.runner.syntax import PARSER_ERROR, errors, sources
+
+LOGS_KEPT = 50
+UNLOCK_SECONDS = 10
+# Playbooks and their verbs, which are also tags, with a part in `playbooks/reads`.
+READING = {("status", None), ("service", "ps"), ("service", "releases"), ("service", "logs")}
+
+# As those of ansible-playbook.
+OPTIONS = (
+    click.option("-i", "--inventory", multiple=True, metavar="PATH", help="Inventory; default: as Ansible."),
+    click.option("-l", "--limit", metavar="HOSTS", help="Act only on these hosts."),
+    click.option("-e", "--extra-vars", multiple=True, metavar="VARS", help="Further variables."),
+    click.option("-C", "--check", is_flag=True, help="Predict the changes, and make none."),
+    click.option("-D", "--diff", is_flag=True, help="Show the differences in files."),
+    click.option("-K", "--ask-become-pass", is_flag=True, help="Ask for the password of sudo at once."),
+    click.option("-v", "--verbose", count=True, help="Show the output of Ansible; -vvv for more."),
+)
+yes_option = click.option(
+    "-y", "--yes", "assume_yes", is_flag=True, help="Do not ask before something is removed or reverted."
+)
+
+
+def playbook_options(function: Callable[..., Any]) -> Callable[..., Any]:
+    """Add the options that every command passes to ansible-playbook."""
+    for option in reversed(OPTIONS):
+        function = option(function)
+    return function
+
+
+def arguments(options: dict[str, Any], variables: dict[str, Any]) -> list[str]:
+    """Return the options and variables as arguments of ansible-playbook."""
+    found = [f"--inventory={path}" for path in options["inventory"]]
+    found += [f"--{name}={options[name]}" for name in ("limit", "tags") if options.get(name)]
+    found += [f"--{flag}" for flag in ("check", "diff") if options[flag]]
+    found += ["-" + "v" * options["verbose"]] if options["verbose"] else []
+    variables = {**variables, "assume_yes": options.get("assume_yes") or None}
+    given = {name: value for name, value in variables.items() if value not in (None, "")}
+    found += [f"--extra-vars={json.dumps(given)}"] if given else []
+    return found + [f"--extra-vars={text}" for text in options["extra_vars"]]
+
+
+def as_text(word: str) -> dict[str, str]:
+    """Return a value for a variable that Ansible does not take for a template."""
+    return {"__ansible_unsafe": word}
+
+
+def new_log(playbook: str) -> Path:
+    """Create an empty log file that only its user can read, and remove the oldest ones."""
+    base = os.environ.get("XDG_STATE_HOME", "")
+    folder = (Path(base) if base.startswith("/") else Path.home() / ".local" / "state") / "tandem" / "logs"
+    folder.mkdir(parents=True, exist_ok=True, mode=0o700)
+    for old in sorted(folder.glob("*.log"))[: 1 - LOGS_KEPT]:
+        old.unlink(missing_ok=True)
+    path = folder / f"{time.strftime('%Y%m%d-%H%M%S')}-{playbook}-{os.getpid()}.log"
+    path.touch(mode=0o600)
+    return path
+
+
+def has_inventory(options: dict[str, Any]) -> bool:
+    """Return whether an inventory is named, or a file that can name one."""
+    named = options["inventory"] or os.environ.get("ANSIBLE_INVENTORY") or os.environ.get("ANSIBLE_CONFIG")
+    places = (Path("ansible.cfg"), Path.home() / ".ansible.cfg", Path("/etc/ansible"))
+    return bool(named) or any(place.exists() for place in places)
+
+
+def run(playbook: str, options: dict[str, Any], plays: bool = True, **variables: Any) -> NoReturn:
+    """Run a playbook and exit with its exit code; `plays`: show a line per play and where the log is."""
+    sys.exit(execute(playbook, options, plays, **variables))
+
+
+def execute(playbook: str, options: dict[str, Any], plays: bool = True, **variables: Any) -> int:
+    """Run a playbook and return its exit code."""
+    if not has_inventory(options):
+        click.echo(
+            "There is no inventory here. Next: cd into the folder that `tandem new` has created, or use -i",
+            err=True,
+        )
+        return 1
+    if too_large := list(yaml_limits.errors(yaml_limits.sources(options["inventory"]))):
+        click.echo("\n".join(too_large), err=True)
+        return 1
+    log = os.environ.get("ANSIBLE_LOG_PATH") or str(new_log(playbook))
+    environment = {
+        "ANSIBLE_STDOUT_CALLBACK": "default" if options["verbose"] else f"{collection.NAME}.progress",
+        "TANDEM_SHOW_PLAYS": str(plays),
+        **os.environ,
+        **utf8(),
+        "ANSIBLE_LOG_PATH": log,
+        "ANSIBLE_INVENTORY_UNPARSED_FAILED": "True",
+        "PYTHONUNBUFFERED": "1",  # pipes get each line at once
+        "PYDANTIC_DISABLE_PLUGINS": "1",  # the search for them takes a tenth of a second
+    }
+    logged = Path(log).stat().st_size if Path(log).is_file() else 0
+    code = attempt(playbook, options, variables, environment)
+    # The first task on a host needs sudo, so nothing was changed.
+    if code and sudo.should_ask(Path(log), logged):
+        code = attempt(playbook, {**options, "ask_become_pass": True}, variables, environment)
+    if code == PARSER_ERROR:
+        for error in errors(sources(options["inventory"])):
+            click.echo(error, err=True)
+    if plays and (notice := collection.notice()):
+        click.echo(notice, err=True)
+    if code or plays:
+        click.echo(f"Log: {log}", err=True)
+    return code
+
+
+def attempt(
+    playbook: str, options: dict[str, Any], variables: dict[str, Any], environment: dict[str, str]
+) -> int:
+    """Run a playbook once, and return its exit code."""
+    with sudo.arguments(bool(options.get("ask_become_pass"))) as password:
+        code = None if password else read(playbook, options, variables, environment)
+        if code is None:
+            code = start(playbook, [*arguments(options, variables), *password], environment)
+    return code
+
+
+def read(
+    playbook: str, options: dict[str, Any], variables: dict[str, Any], environment: dict[str, str]
+) -> int | None:
+    """Run a playbook that only reads in this process, which is quicker, and return its exit code.
+
+    Returns None if it has to be run as the others: it makes changes, something is wrong that only the whole playbook
+    explains, Ansible has to ask for a password, or users want to see everything.
+    """
+    verb = variables.get("verb")
+    # Python can't change its encoding after the start.
+    if (playbook, verb) not in READING or options["verbose"] or utf8():
+        return None
+    os.environ.update(environment)
+    gc.disable()  # most objects stay until the end; the search for others takes a sixth of the time
+    from tandem_cli.runner import reading  # only here: it takes half a second
+
+    try:
+        return reading.read(playbook, arguments({**options, "tags": verb}, variables))
+    except reading.NeedsPlaybook:
+        return None
+
+
+def start(playbook: str, words: list[str], environment: dict[str, str]) -> int:
+    """Run ansible-playbook with these arguments, and return its exit code."""
+    command = [sys.executable, "-m", "ansible", "playbook", f"{collection.NAME}.{playbook}"]
+    # All processes of the playbook have the other end. The last one removes the lock of a deployment after the playbook
+    # has ended; a pipeline's container would stop before.
+    ended, held = os.pipe()
+    process = subprocess.Popen(
+        [*command, *words], env=environment | collection.environment(), pass_fds=[held]
+    )
+    os.close(held)
+    # Ctrl-C reaches the playbook as well, which ends its tasks; its exit code is awaited.
+    before = {signal.SIGINT: signal.signal(signal.SIGINT, signal.SIG_IGN)}
+    before[signal.SIGTERM] = signal.signal(signal.SIGTERM, lambda *_: process.terminate())
+    code = process.wait()
+    select.select([ended], [], [], UNLOCK_SECONDS)
+    os.close(ended)
+    for number, handler in before.items():
+        signal.signal(number, handler)
+    return code if code >= 0 else 128 - code
+
+
+def run_hook(name: str, **variables: Any) -> int:
+    """Run the program hooks/NAME if there is one, with these variables in its environment; return its exit code."""
+    hook = Path("hooks", name).absolute()
+    if not os.access(hook, os.X_OK):
+        return 0
+    given = {f"TANDEM_{key.upper()}": str(value) for key, value in variables.items()}
+    code = subprocess.run([hook], env={**os.environ, **given}, check=False).returncode
+    if code:
+        click.echo(f"{hook} failed with exit code {code}.", err=True)
+    return code
+
+
+def change(command: str, playbook: str, options: dict[str, Any], **variables: Any) -> NoReturn:
+    """Run a playbook that deploys, between the hooks before-deploy and after-deploy, and exit."""
+    if options["check"]:
+        run(playbook, options, **variables)
+    os.environ.setdefault("ANSIBLE_LOG_PATH", str(new_log(playbook)))
+    about = {
+        "command": command,
+        "services": variables.get("service", ""),
+        "log": os.environ["ANSIBLE_LOG_PATH"],
+    }
+    if code := run_hook("before-deploy", **about):
+        sys.exit(code)
+    started = time.monotonic()
+    code = execute(playbook, options, **variables)
+    run_hook("after-deploy", **about, exit_code=code, seconds=int(time.monotonic() - started))
+    sys.exit(code)

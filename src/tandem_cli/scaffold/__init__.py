@@ -1,0 +1,1 @@
+"""What `tandem new` reads of projects and servers, and the files that it writes."""

@@ -1,0 +1,213 @@
+"""Add applications to the service catalog of an inventory. What is there stays as it is, with its comments."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from tandem_cli.runner.syntax import Loader
+from tandem_cli.scaffold.application import PUBLIC_NAME, SERVICE, Application
+
+Services = Mapping[str, Mapping[str, Any]]
+
+FIRST_PORT = 5000
+PORT_STEP = 100  # more than a service can have instances
+INDENT = "  "
+MARK = "TODO"  # begins the lines about what the user has to decide
+ANY_NAME = "{{ platform_public_names[0] }}"
+
+
+class Text(str):
+    """A text that Ansible must not take for a template."""
+
+
+class Dumper(yaml.SafeDumper):
+    """Writes each text on one line."""
+
+    def represent_text(self, text: str) -> yaml.ScalarNode:
+        """Return the node of a text."""
+        tag = "!unsafe" if isinstance(text, Text) else "tag:yaml.org,2002:str"
+        return self.represent_scalar(tag, str(text), style=None if text.isprintable() else '"')
+
+
+Dumper.add_representer(str, Dumper.represent_text)
+Dumper.add_representer(Text, Dumper.represent_text)
+
+
+def as_written(value: Any) -> Any:
+    """Return a value of another program's file, in which Ansible sees no templates."""
+    if isinstance(value, dict):
+        return {key: as_written(item) for key, item in value.items()}
+    if isinstance(value, list):
+        return [as_written(item) for item in value]
+    return Text(value) if isinstance(value, str) and re.search(r"\{[{%#]", value) else value
+
+
+def read(text: str) -> dict[str, dict[str, Any]]:
+    """Return the entries of a catalog by name."""
+    loaded = Loader(text).get_single_data()
+    services = loaded.get("services") if isinstance(loaded, dict) else None
+    entries = services if isinstance(services, dict) else {}
+    return {str(name): entry for name, entry in entries.items() if isinstance(entry, dict)}
+
+
+def new_name(application: Application, services: Services) -> str:
+    """Return a name for an application's entry that no other one has."""
+    numbered = (f"{application.name[:17]}-{number}" for number in range(2, len(services) + 3))
+    return next(name for name in (application.name, *numbered) if name not in services)
+
+
+def new_entry(
+    application: Application,
+    services: Services,
+    folder: Path,
+    public_name: str = ANY_NAME,
+    hostname: str = "",
+) -> str:
+    """Return the entries of an application and its parts as YAML; empty if the catalog has it.
+
+    `folder`: where relative paths of the catalog start. `public_name`: at which users reach the platform.
+    `hostname`: at which they reach only this application.
+    """
+    path = os.path.relpath(application.path, folder)
+    known = ((entry.get(application.source), entry.get("working_dir")) for entry in services.values())
+    if (path, application.keys.get("working_dir")) in known:
+        return ""
+    name, undecided = new_name(application, services), list(application.open)
+    keys: dict[str, Any] = {
+        application.source: path,
+        "hosts": "app",
+        **application.keys,
+        **application.health(),
+    }
+    if "env_file" in keys:
+        keys["env_file"] = os.path.relpath(keys["env_file"], folder)
+    address, public_name = place(application, name, services, hostname), hostname or public_name
+    if "static" in application.keys:
+        keys = {"app": path, "static": True} | {
+            key: address[key] for key in ("hostnames", "routes") if key in address
+        }
+    elif application.is_web:
+        keys = {application.source: path, "hosts": "app", **address} | keys
+    else:
+        keys["connects"] = ["internet"]  # such as a bot that polls
+    shared = [entry for entry in services.values() if not hostname and "hostnames" not in entry]
+    for key in ("static_files", "uploads"):
+        if any(entry.get(key, {}).keys() & keys.get(key, {}).keys() for entry in shared):
+            undecided.append(
+                f"another service has the paths of its files: add hostnames, and  {key}: {flow(keys.pop(key))}"
+            )
+    entries = {name: keys} | {
+        f"{name}-{end}": {"part_of": name, **part} for end, part in application.parts.items()
+    }
+    return entries_text(filled(entries, name, public_name), filled(undecided, name, public_name))
+
+
+def entries_text(entries: Services, undecided: Iterable[str]) -> str:
+    """Return a service and its parts as YAML, with a comment for each thing that the user has to decide."""
+    blocks = [[f"{name}:", *lines(keys)] for name, keys in entries.items()]
+    blocks[0] += [f"{INDENT}# {MARK}: {' '.join(text.split())}" for text in undecided]
+    return "".join(f"{line}\n" for block in blocks for line in block)
+
+
+def filled(value: Any, service: str, public_name: str = ANY_NAME) -> Any:
+    """Return a value with the names in the place of their marks."""
+    if isinstance(value, dict):
+        return {key: filled(item, service, public_name) for key, item in value.items()}
+    if isinstance(value, list):
+        return [filled(item, service, public_name) for item in value]
+    return (
+        value.replace(SERVICE, service).replace(PUBLIC_NAME, public_name) if isinstance(value, str) else value
+    )
+
+
+def lines(keys: Mapping[str, Any]) -> Iterator[str]:
+    """Return the lines of an entry; mappings that people will extend have a line for each key."""
+    for key, value in keys.items():
+        if (key in ("build", "environment") and value) or (key == "files" and len(value) > 1):
+            yield f"{INDENT}{key}:"
+            yield from (f"{INDENT * 2}{flow(inner)}: {flow(item)}" for inner, item in value.items())
+        else:
+            yield f"{INDENT}{key}: {flow(value)}{comment(key, keys)}"
+
+
+def place(application: Application, name: str, services: Services, hostname: str) -> dict[str, Any]:
+    """Return a port and a route that no other service has; the first service of a name gets the route `/`."""
+    ports = [port for entry in services.values() if isinstance(port := entry.get("port"), int)]
+    port = max([FIRST_PORT, *(used // PORT_STEP * PORT_STEP + PORT_STEP for used in ports)])
+    if hostname:
+        return {"port": port, "hostnames": [hostname], "routes": ["/"]}
+    routes = [
+        route for entry in services.values() if "hostnames" not in entry for route in entry.get("routes", [])
+    ]
+    if "/" not in routes:
+        return {"port": port, "routes": ["/"]}
+    route = f"/{name}/"
+    return {"port": port, "routes": [route]} | ({} if application.serves(route) else {"strip_prefix": True})
+
+
+def flow(value: Any) -> str:
+    """Return a value as YAML on one line."""
+    text = yaml.dump(
+        value, Dumper=Dumper, default_flow_style=True, width=2**30, allow_unicode=True, sort_keys=False
+    )
+    return text.removesuffix("...\n").strip()
+
+
+def comment(key: str, keys: Mapping[str, Any]) -> str:
+    """Return what a user should know about the value of a key."""
+    text = {
+        "broker": "its address is in BROKER_URL",
+        "database": "its address is in DATABASE_URL",
+        "update_order": "two processes share the volume during a release",
+        "uploads": "everybody can read these files",
+        "strip_prefix": "the service receives paths without the route",
+    }.get(key, "")
+    if key == "database" and "${database:" in str(keys.get("environment")):
+        text = "its address is in `environment`"
+    if key == "database" and not keys[key].keys() & {"as_owner", "migrate"}:
+        text += "; add `migrate`, the command that creates the tables"
+    if key == "health" and keys[key] == "tcp":
+        text = "better: a page that returns 200 when it can process requests"
+    if key == "command" and not keys.keys() & {"image", "port", "part_of"}:
+        text = "without `port` and `routes`: no web application was found"
+    return text and f"  # {text}"
+
+
+def add(text: str, entry: str) -> str:
+    """Return the text of a catalog with a further entry at the end of `services`.
+
+    Raises `ValueError` if it has another form than one block per service.
+    """
+    root = yaml.compose(text, Loader)
+    pairs = root.value if isinstance(root, yaml.MappingNode) else []
+    number = next((number for number, (key, _) in enumerate(pairs) if key.value == "services"), None)
+    if number is None:
+        raise ValueError("it has no `services`")
+    key, services = pairs[number]
+    lines = text.splitlines(keepends=True)
+    line_end = "\r\n" if lines[0].endswith("\r\n") else "\n"
+    if isinstance(services, yaml.ScalarNode) and not services.tag.endswith(":null"):
+        raise ValueError("`services` is an expression")
+    if isinstance(services, yaml.ScalarNode) or not services.value:
+        # `services: {}` or `services:`
+        end, indent = key.end_mark.line + 1, len(INDENT)
+        lines[end - 1] = (
+            "services:" + lines[end - 1][max(services.end_mark.column, key.end_mark.column + 1) :]
+        )
+    elif services.flow_style:
+        raise ValueError("`services` is on one line")
+    else:
+        end = pairs[number + 1][0].start_mark.line if number + 1 < len(pairs) else len(lines)
+        while not lines[end - 1].strip("\r\n") or lines[end - 1].startswith(("#", "...")):
+            end -= 1
+        indent = services.value[0][0].start_mark.column
+    if not lines[end - 1].endswith(("\r", "\n")):
+        lines[end - 1] += line_end
+    added = [f"{' ' * indent}{line}{line_end}" for line in entry.splitlines()]
+    return "".join([*lines[:end], *added, *lines[end:]])

@@ -1,0 +1,76 @@
+"""Turn passwords and the secrets of a Compose file into secrets of a service."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from tandem_cli.runner.secret_files import value_of
+from tandem_cli.scaffold.compose.containers import Container
+from tandem_cli.scaffold.compose.reading import Project
+
+FOLDER = "/run/secrets/"
+NAME = re.compile(
+    r"(?i)(PASS(WORD|WD|PHRASE)?|PWD|SECRET|TOKEN|(?<!PUBLIC_)KEY(_?BASE)?|SALT|PEPPER|CREDENTIALS|DSN)S?(_?\d+)?$"
+)
+IN_VALUE = re.compile(
+    r"(?i)://[^/\s]*:[^/\s]+@|\b(password|pwd|secret|token)=[^\s;&]|-----BEGIN [A-Z ]*PRIVATE"
+)
+NO_SECRET = re.compile(r"(?i)true|false|yes|no|[01]|/run/secrets/.*|")
+RESERVED = re.compile(r"(broker|database|redis|valkey)_password|bucket_secret_key|internal_token.*")
+
+
+def is_secret(name: str, value: str) -> bool:
+    """Return whether a variable has a password, by its name or by its value."""
+    return bool(IN_VALUE.search(value) or (NAME.search(name) and not NO_SECRET.fullmatch(value)))
+
+
+@dataclass
+class Secrets:
+    """The secrets of a service and its parts, by name. `values`: None for one that the user still has to provide."""
+
+    values: dict[str, str | None] = field(default_factory=dict)
+
+    def add(self, wanted: str, value: str | None) -> str:
+        """Add a secret, and return its name, which no other value has."""
+        name = re.sub(r"[^a-z0-9]+", "_", wanted.lower()).strip("_")
+        name = name if name[:1].isalpha() and not RESERVED.fullmatch(name) else f"own_{name}"
+        while self.values.setdefault(name, value) != value:
+            name += "_2"
+        return name
+
+    def reference(self, variable: str, value: str) -> str:
+        """Return the reference to a secret in the place of a variable's value; empty if that has no password."""
+        return f"${{secret:{self.add(variable, value)}}}" if is_secret(variable, value) else ""
+
+    def take_files(self, one: Container, variables: dict[str, str], project: Project) -> dict[str, str]:
+        """Add the `secrets` of a container, and return the variables whose paths change.
+
+        `variables`: the rewritten ones. The file of a password that the platform replaces is not needed.
+        """
+        changed: dict[str, str] = {}
+        for target, source in one.keys.pop("secrets", {}).items():
+            path = target if target.startswith("/") else FOLDER + target
+            naming = [name for name, value in one.variables.items() if value == path]
+            if naming and all(name in variables for name in naming):
+                continue
+            name = self.add(Path(path).name, _value(project.secrets.get(source, {}), project))
+            changed |= {variable: FOLDER + name for variable in naming if variable not in variables}
+            if FOLDER + name != path and not naming:
+                project.note(one.name, f"secret {source}: is now in {FOLDER}{name} instead of {path}")
+        return changed
+
+    def key(self) -> list[Any]:
+        """Return the value of `secrets`."""
+        return [{"name": name, "kind": "provided"} for name in self.values]
+
+
+def _value(source: dict[str, Any], project: Project) -> str | None:
+    if "file" not in source:
+        return project.variables.get(str(source.get("environment")))
+    try:
+        return value_of(source["file"].read_bytes()).decode() or None
+    except (OSError, UnicodeDecodeError):
+        return None

@@ -1,0 +1,142 @@
+"""Write the tables of keys in docs/*.md from the typed models. Usage: `python -m tools.keys [--check]`
+
+With --check nothing is written and the exit code says whether the pages are up to date. A table stands between two
+comments, and shows all keys of a model, or the named ones, with those of the models inside:
+
+    <!-- keys: cdn.Cdn -->
+    <!-- keys: service.Service app hosts -->
+    <!-- end of keys -->
+
+The text of a key is the `description` of its field, in Markdown with links that start in docs/. `x-default` in
+`json_schema_extra` replaces the field's default, where it depends on other keys. A model with a table of its own is
+not repeated in others. `<!-- keys: timeout_profiles -->` compares the profiles.
+"""
+
+from __future__ import annotations
+
+import importlib
+import json
+import re
+import sys
+from collections import defaultdict
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Annotated, Any, get_args, get_origin
+
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform import timeout_profiles
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform.settings import PREFIX, Platform
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.schema import Strict
+from pydantic.fields import FieldInfo
+
+DOCS = Path(__file__).resolve().parents[2] / "docs"
+MODELS = "ansible_collections.tandem.platform.plugins.plugin_utils.model"
+TABLE = re.compile(r"(<!-- keys: (?P<model>\S+)(?P<keys>[^>]*) -->\n).*?(<!-- end of keys -->)", re.DOTALL)
+HEAD = "| key | default | |\n|---|---|---|\n"
+PROFILES = "timeout_profiles"
+
+Model = type[Strict]
+
+
+def pages() -> dict[Path, str]:
+    """Return the pages with tables, as they should be."""
+    texts = {path: path.read_text() for path in sorted(DOCS.glob("*.md"))}
+    found = {path: text for path, text in texts.items() if TABLE.search(text)}
+    named = [match for text in found.values() for match in TABLE.finditer(text) if match["model"] != PROFILES]
+    shown: dict[Model, list[str]] = defaultdict(list)
+    for match in named:
+        shown[model_of(match["model"])] += match["keys"].split()
+    for model, keys in shown.items():
+        if keys and (missing := [key for key in model.model_fields if key not in keys]):
+            raise ValueError(f"{model.__name__}: no table in docs/ shows {', '.join(missing)}")
+
+    def table(match: re.Match[str]) -> str:
+        if match["model"] == PROFILES:
+            return match[1] + profiles() + match[4]
+        model = model_of(match["model"])
+        prefix = PREFIX if model is Platform else ""
+        lines = rows(model, match["keys"].split() or list(model.model_fields), prefix, set(shown))
+        return match[1] + HEAD + "".join(lines) + match[4]
+
+    return {path: TABLE.sub(table, text) for path, text in found.items()}
+
+
+def model_of(name: str) -> Model:
+    """Return the model that a page names as MODULE.CLASS."""
+    module, _, model = name.partition(".")
+    found: Model = getattr(importlib.import_module(f"{MODELS}.{module}"), model)
+    return found
+
+
+def rows(model: Model, keys: list[str], prefix: str, done: set[Model]) -> Iterator[str]:
+    """Yield the lines of some keys and of those below them; adds the models that it shows to `done`."""
+    for key in keys:
+        field = model.model_fields[key]
+        if not field.description:
+            raise ValueError(f"{model.__name__}.{key} has no description")
+        yield f"| `{prefix}{key}` | {default_of(field)} | {field.description} |\n"
+        for path, inner in models_in(field.annotation):
+            if inner not in done:
+                done.add(inner)
+                yield from rows(inner, list(inner.model_fields), f"{prefix}{key}{path}.", done)
+
+
+def default_of(field: FieldInfo) -> str:
+    """Return the default of a key in the notation of YAML."""
+    if isinstance(field.json_schema_extra, dict) and "x-default" in field.json_schema_extra:
+        return str(field.json_schema_extra["x-default"])
+    if field.is_required():
+        return "required"
+    value = field.get_default(call_default_factory=True, validated_data={})
+    if isinstance(value, Strict):
+        return ""
+    return "none" if value in (None, [], {}) else f"`{written(value)}`"
+
+
+def written(value: Any) -> str:
+    """Return a value in the notation of YAML."""
+    if isinstance(value, list):
+        return f"[{', '.join(map(written, value))}]"
+    if isinstance(value, float):
+        return f"{value:g}"
+    return value if isinstance(value, str) and not re.fullmatch(r"[\d.:]+", value) else json.dumps(value)
+
+
+def models_in(annotation: Any, path: str = "") -> Iterator[tuple[str, Model]]:
+    """Yield the models inside a type, with what stands between the key and theirs: `.NAME` for a mapping."""
+    if isinstance(annotation, type) and get_origin(annotation) is None and issubclass(annotation, Strict):
+        yield path, annotation
+        return
+    arguments = get_args(annotation)
+    inner = {list: "[]", dict: ".NAME"}.get(get_origin(annotation), "")
+    for argument in arguments[:1] if get_origin(annotation) is Annotated else arguments:
+        yield from models_in(argument, path + inner)
+
+
+def profiles() -> str:
+    """Return the table of all timeouts with their values in each profile."""
+    lines = [f"| key | {' | '.join(f'`{name}`' for name in timeout_profiles.PROFILES)} | |\n"]
+    lines.append("|---" * (len(timeout_profiles.PROFILES) + 2) + "|\n")
+    for part in ("postgres", "client", "haproxy", "rabbitmq"):
+        sections = [getattr(profile, part) for profile in timeout_profiles.PROFILES.values()]
+        for key, field in type(sections[0]).model_fields.items():
+            if not field.description:
+                raise ValueError(f"{type(sections[0]).__name__}.{key} has no description")
+            values = " | ".join(str(getattr(section, key)) for section in sections)
+            lines.append(f"| `{part}.{key}` | {values} | {field.description} |\n")
+    return "".join(lines)
+
+
+def main() -> int:
+    """Write the pages, or check them; return the exit code."""
+    stale = {path: text for path, text in pages().items() if path.read_text() != text}
+    if "--check" in sys.argv[1:]:
+        for path in stale:
+            sys.stderr.write(f"{path.name} is out of date. Next: python -m tools.keys\n")
+        return 1 if stale else 0
+    for path, text in stale.items():
+        path.write_text(text)
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
