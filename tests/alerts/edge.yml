@@ -27,7 +27,7 @@ tests:
             exp_annotations:
               description: Every probe through every edge fails. Users get no response.
               runbook_url: docs/runbooks/ShopDown.md
-              summary: The shop is not available through any edge
+              summary: The platform is not available through any edge
       - alertname: EdgeUnreachable
         eval_time: 3m
         exp_alerts:

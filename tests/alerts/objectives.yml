@@ -118,7 +118,7 @@ tests:
             exp_annotations:
               description: "50% of the probes through the edges take longer than the objective allows."
               runbook_url: docs/runbooks/LatencyBudgetBurnsFast.md
-              summary: The shop is slow
+              summary: Responses to users are slow
       - alertname: LatencyBudgetBurnsSlowly
         eval_time: 10m
         exp_alerts: []
@@ -129,7 +129,7 @@ tests:
             exp_annotations:
               description: "50% of the probes through the edges take longer than the objective allows, for a day or more."
               runbook_url: docs/runbooks/LatencyBudgetBurnsSlowly.md
-              summary: The shop is slower than the objective allows
+              summary: Responses to users are slower than the objective allows
   - name: all probes are quick
     interval: 1m
     input_series:
@@ -210,4 +210,4 @@ tests:
             exp_annotations:
               description: "50% of the probes through the edges take longer than the objective allows, for a day or more."
               runbook_url: docs/runbooks/LatencyBudgetBurnsSlowly.md
-              summary: The shop is slower than the objective allows
+              summary: Responses to users are slower than the objective allows

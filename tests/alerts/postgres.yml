@@ -41,7 +41,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              description: No reachable node accepts writes. Orders fail.
+              description: No reachable node accepts writes. Requests that write fail.
               runbook_url: docs/runbooks/PostgresNoPrimary.md
               summary: The database has no primary
   - name: nobody tells
@@ -55,7 +55,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              description: No reachable node accepts writes. Orders fail.
+              description: No reachable node accepts writes. Requests that write fail.
               runbook_url: docs/runbooks/PostgresNoPrimary.md
               summary: The database has no primary
   - name: two lead

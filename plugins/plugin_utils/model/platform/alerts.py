@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""Keys of ``platform_alerts``: receivers of alerts, and the shop's objectives."""
+"""Keys of ``platform_alerts``: receivers of alerts, and the objectives."""
 
 from __future__ import annotations
 

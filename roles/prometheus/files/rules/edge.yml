@@ -8,7 +8,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: The shop is not available through any edge
+          summary: The platform is not available through any edge
           description: Every probe through every edge fails. Users get no response.
           runbook_url: docs/runbooks/ShopDown.md
       - alert: EdgeUnreachable

@@ -1,4 +1,4 @@
-# The shop's objectives, as its users see them: what the edges answer, and how soon.
+# The platform's objectives, as its users see them: what the edges answer, and how soon.
 # Errors are counted where every request to a service passes: HAProxy on the edges. Its clock has no histogram, so latency is
 # measured by the probes, which go through each edge like a user.
 groups:
@@ -122,7 +122,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: The shop is slow
+          summary: Responses to users are slow
           description: >-
             {{ $value | humanizePercentage }} of the probes through the edges take longer than the objective allows.
           runbook_url: docs/runbooks/LatencyBudgetBurnsFast.md
@@ -140,7 +140,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: The shop is slower than the objective allows
+          summary: Responses to users are slower than the objective allows
           description: >-
             {{ $value | humanizePercentage }} of the probes through the edges take longer than the objective allows, for a day or more.
           runbook_url: docs/runbooks/LatencyBudgetBurnsSlowly.md

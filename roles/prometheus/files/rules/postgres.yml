@@ -11,7 +11,7 @@ groups:
           severity: page
         annotations:
           summary: The database has no primary
-          description: No reachable node accepts writes. Orders fail.
+          description: No reachable node accepts writes. Requests that write fail.
           runbook_url: docs/runbooks/PostgresNoPrimary.md
       - alert: PostgresTwoPrimaries
         expr: sum(postgres:leads:bool) > 1

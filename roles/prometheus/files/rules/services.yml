@@ -76,7 +76,7 @@ groups:
           summary: "{{ $labels.service }} on {{ $labels.host }} has no free connection to its database"
           description: All {{ $value }} connections of the pool {{ $labels.pool }} have been in use for a minute; requests wait for one.
           runbook_url: docs/runbooks/DatabasePoolExhausted.md
-      # People mistype passwords, but more often they log in.
+      # For services that count `logins_total`. People mistype passwords, but more often they log in.
       - alert: PasswordGuessing
         expr: >-
           sum by (service) (rate(logins_total{outcome!="succeeded"}[10m]))
