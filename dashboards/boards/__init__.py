@@ -12,4 +12,10 @@ from dashboards.boards.releases import BOARD as RELEASES
 from dashboards.boards.services import BOARD as SERVICES
 from dashboards.boards.weather import BOARD as WEATHER
 
-BOARDS = (OVERVIEW, DATACENTERS, POSTGRES, RABBITMQ, EDGE, SERVICES, HOSTS, LOGS, BUSINESS, RELEASES, WEATHER)
+PLATFORM = (OVERVIEW, DATACENTERS, POSTGRES, RABBITMQ, EDGE, SERVICES, HOSTS, LOGS, RELEASES)
+"""Every platform has them."""
+
+EXAMPLES = (BUSINESS, WEATHER)
+"""Of the example applications; the lab's inventories add them."""
+
+BOARDS = (*PLATFORM, *EXAMPLES)

@@ -5,10 +5,12 @@ from __future__ import annotations
 from dashboards import units
 from dashboards.boards import names
 from dashboards.model import Board, Query, Row
-from dashboards.panels import at_least, at_most, series, stacked, stat
+from dashboards.panels import at_least, at_most, lines, logs, series, stacked, stat
 from dashboards.promql import answers, rate
+from dashboards.variables import ORDER
 
 ORDERED = 'increase(orders_total{state="created"}[$__range])'
+LOGINS = '{service="users"} | json route="route", status="status" | route="/users/login"'
 
 
 def share(state: str) -> str:
@@ -158,11 +160,34 @@ PEOPLE = Row(
     ),
 )
 
+LOGS = Row(
+    "From the logs in Loki",
+    (
+        series(
+            "Logins",
+            "Responses of the service users to logins, by status: 200 succeeded, 401 rejected, 429 too many attempts. "
+            "The audit log has the accounts.",
+            units.PER_SECOND,
+            lines(f"sum by (status) (rate({LOGINS} [$__auto]))", "{{status}}"),
+            width=24,
+            empty="there are no logins",
+            filled=True,
+        ),
+        logs(
+            "All lines of the order",
+            "From the services and workers that processed it; enter the order id above.",
+            "{site=~`.+`} | order_id=`$order_id` | order_id != ``",
+            empty="no order is selected",
+        ),
+    ),
+)
+
 BOARD = Board(
     names.BUSINESS,
     "Shop",
     "Orders, revenue and users. The last seconds of a process that died are missing: "
     "the databases have the exact numbers.",
-    (TODAY, ORDERS, PEOPLE),
+    (TODAY, ORDERS, PEOPLE, LOGS),
+    (ORDER,),
     span="now-24h",
 )

@@ -1,4 +1,4 @@
-"""Logs: number of lines by service and level, and the lines by text, request or order."""
+"""Logs: number of lines by service and level, and the lines by text or request."""
 
 from __future__ import annotations
 
@@ -6,11 +6,10 @@ from dashboards import units
 from dashboards.boards import names
 from dashboards.model import Board, Query, Row
 from dashboards.panels import lines, logs, series, stacked
-from dashboards.variables import LEVEL, LOG_HOST, LOG_SERVICE, LOG_SITE, ORDER, REQUEST, SEARCH
+from dashboards.variables import LEVEL, LOG_HOST, LOG_SERVICE, LOG_SITE, REQUEST, SEARCH
 
 CHOSEN = '{site=~"$site",host=~"$host",service=~"$service",level=~"$level"}'
 FOUND = f"{CHOSEN} |~ `(?i)$search`"
-LOGINS = '{service="users",site=~"$site"} | json route="route", status="status" | route="/users/login"'
 
 HOW_MANY = Row(
     "How many",
@@ -39,19 +38,9 @@ HOW_MANY = Row(
                 ' (rate({site=~"$site",host=~"$host",service=~"$service",level=~`error|critical`} [$__auto]))',
                 "{{service}}",
             ),
-            width=12,
+            width=24,
             links=(names.THIS_SERVICE,),
             empty="there are no warnings or errors",
-        ),
-        series(
-            "Logins",
-            "Responses of the service users to logins, by status: 200 succeeded, 401 rejected, 429 too many attempts. "
-            "The audit log has the accounts.",
-            units.PER_SECOND,
-            lines(f"sum by (status) (rate({LOGINS} [$__auto]))", "{{status}}"),
-            width=12,
-            empty="there are no logins",
-            filled=True,
         ),
     ),
 )
@@ -68,19 +57,13 @@ LINES = Row(
 )
 
 ONE = Row(
-    "One request, one order",
+    "One request",
     (
         logs(
             "All lines of the request",
             "From edge, router, services, workers, and failures of load balancers; enter the request id above.",
             '{site=~"$site"} | request_id=`$request_id` | request_id != ``',
             empty="no request is selected",
-        ),
-        logs(
-            "All lines of the order",
-            "From the services and workers that processed it; enter the order id above.",
-            '{site=~"$site"} | order_id=`$order_id` | order_id != ``',
-            empty="no order is selected",
         ),
     ),
 )
@@ -147,6 +130,6 @@ BOARD = Board(
     "Logs",
     "Lines of everything on all hosts, from the chosen datacenter's Loki.",
     (HOW_MANY, LINES, ONE, WAY),
-    (LOG_SITE, LOG_HOST, LOG_SERVICE, LEVEL, SEARCH, REQUEST, ORDER),
+    (LOG_SITE, LOG_HOST, LOG_SERVICE, LEVEL, SEARCH, REQUEST),
     span="now-1h",
 )

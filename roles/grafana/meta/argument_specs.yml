@@ -71,6 +71,11 @@ argument_specs:
             description: Its URL, C(https) with a name of its certificate.
             type: str
             required: true
+      grafana_dashboards:
+        description: JSON files on the controller with additional dashboards. Their file names must differ.
+        type: list
+        elements: path
+        default: []
       grafana_memory_goal:
         description: Soft memory limit, in Go's notation.
         type: str

@@ -38,7 +38,9 @@
   tandem.platform.files:
     files: >-
       {{ __grafana_dashboards | map('basename') | zip(__grafana_dashboards)
-         | tandem.platform.for_each({'path': __grafana_directory ~ '/dashboards/{0}', 'source': '{1}'}) }}
+         | tandem.platform.for_each({'path': __grafana_directory ~ '/dashboards/{0}', 'source': '{1}'})
+         + grafana_dashboards | map('basename') | zip(grafana_dashboards)
+         | tandem.platform.for_each({'path': __grafana_directory ~ '/dashboards/own-{0}', 'source': '{1}'}) }}
     directories:
       - path: "{{ __grafana_directory }}/dashboards"
         purge: "*.json"

@@ -10,8 +10,8 @@ from grafana_foundation_sdk.cog.plugins import register_default_plugins
 from grafana_foundation_sdk.models.dashboard import Dashboard
 
 from dashboards import units
-from dashboards.__main__ import files, stale
-from dashboards.boards import BOARDS
+from dashboards.__main__ import FOLDERS, files, stale
+from dashboards.boards import BOARDS, PLATFORM
 from dashboards.model import WIDTH, Ask, Kind, Source
 from dashboards.rendering import JSONEncoder, text
 from tests.support import metric_names
@@ -70,7 +70,14 @@ def test_addresses_and_titles_are_unique():
 
 
 def test_what_is_provisioned_is_what_the_code_says():
-    assert not stale(PROVISIONED), "run: .venv/bin/python -m dashboards render roles/grafana/files/dashboards"
+    for folder, boards in FOLDERS.items():
+        assert not stale(folder, boards), "run: .venv/bin/python -m dashboards render"
+
+
+def test_dashboards_of_every_platform_say_nothing_of_the_examples():
+    words = re.compile(r"shop|weather|business|orders|order_id|/users/|/cart|products", re.IGNORECASE)
+    found = {path.stem: words.findall(path.read_text()) for path in PROVISIONED.glob("*.json")}
+    assert found == {board.uid: [] for board in PLATFORM}
 
 
 def test_rendering_twice_gives_the_same():
