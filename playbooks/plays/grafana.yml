@@ -13,6 +13,7 @@
         grafana_address: "{{ platform.hosts[inventory_hostname].address }}"
         grafana_name: "{{ inventory_hostname }}"
         grafana_site: "{{ platform.hosts[inventory_hostname].site }}"
+        grafana_dashboards: "{{ platform.dashboards }}"
         grafana_lokis: "{{ platform.logs.lokis }}"
         grafana_prometheus: >-
           {{ platform.metrics.scrapers | zip(platform.metrics.scrapers | map('extract', platform.hosts) | map(attribute='site'))

@@ -18,6 +18,7 @@ short_description: Request URLs through given addresses and report those that fa
 description:
   - Sends GET requests over HTTPS to the given addresses, with the host name as SNI and Host.
   - Warns of status 400, with which applications refuse host names that they do not know.
+  - Warns of services in maintenance, which can't be tested. Maintenance mode of a whole edge is a failure.
   - Repeats until every request succeeds or the timeout is over. Changes nothing.
 options:
   requests:
@@ -63,7 +64,7 @@ author:
 """
 
 EXAMPLES = r"""
-- name: Check the shop through both edges
+- name: Check a service through both edges
   tandem.platform.smoke:
     requests:
       - {host: msk1, address: 192.0.2.10, name: shop.example.org, path: /products/}
@@ -78,6 +79,8 @@ answers:
 """
 
 REQUEST_TIMEOUT = 5.0  # seconds for one request; slower counts as a failure
+# Answers, by the header X-Tandem-Maintenance of an edge's 503.
+MAINTENANCE = {"service": "503 (service in maintenance)", "all": "503 (edge in maintenance mode)"}
 
 
 class EdgeConnection(http.client.HTTPSConnection):
@@ -99,7 +102,9 @@ def ask(name: str, address: str, port: int, path: str, context: ssl.SSLContext) 
     connection = EdgeConnection(name, address, port, context)
     try:
         connection.request("GET", path, headers={"User-Agent": "tandem-smoke"})
-        return str(connection.getresponse().status)
+        response = connection.getresponse()
+        mode = response.getheader("X-Tandem-Maintenance", "") if response.status == 503 else ""
+        return MAINTENANCE.get(mode, str(response.status))
     except (OSError, http.client.HTTPException) as error:
         return f"{type(error).__name__}: {error}"
     finally:
@@ -117,8 +122,13 @@ def tls(ca: str, verify: bool) -> ssl.SSLContext:
 
 
 def failed(answer: str) -> bool:
-    """Return whether an answer is none, or a server's error."""
-    return not answer.isdigit() or int(answer) >= 500
+    """Return whether an answer is none, or a server's error other than the maintenance of a service."""
+    return answer != MAINTENANCE["service"] and (not answer.isdigit() or int(answer) >= 500)
+
+
+def answered(answers: dict[str, dict[str, str]], answer: str) -> list[str]:
+    """Return the URLs that had an answer through any edge."""
+    return sorted({address for found in answers.values() for address in found if found[address] == answer})
 
 
 def url(request: dict[str, str]) -> str:
@@ -159,9 +169,11 @@ def main() -> None:
         if not waiting or time.monotonic() > deadline:
             break
         time.sleep(1)
-    for address in sorted(
-        {address for found in answers.values() for address in found if found[address] == "400"}
-    ):
+    if untested := answered(answers, MAINTENANCE["service"]):
+        module.warn(
+            f"In maintenance, so not tested: {', '.join(untested)}. To end it: `tandem maintenance off SERVICE`"
+        )
+    for address in answered(answers, "400"):
         module.warn(
             f"{address} answers 400. Next: if users get that too, the service may not accept this host name (Django: "
             "ALLOWED_HOSTS); `tandem logs SERVICE` tells"

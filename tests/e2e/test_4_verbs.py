@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from tests.support.hosts import APP_HOSTS
+from tests.support.hosts import APP_HOSTS, EDGES
 from tests.support.playbook import INVENTORY, ROOT, playbook
 
 pytestmark = pytest.mark.full
@@ -81,3 +81,24 @@ def test_a_second_deployment_is_refused_until_the_first_one_ends(lab, logs):
     assert second.rc != 0 and "has been deploying orders for" in " ".join(second.output.split())
     again = playbook("playbooks/deploy.yml", "-e", "service=orders")
     assert again.rc == 0, again.output[-4000:]
+
+
+def test_maintenance_of_one_service(lab, browser):
+    def statuses():
+        return {
+            tuple(shop.ask("GET", path).status for path in ("/users/me", "/products/1")) for shop in shops
+        }
+
+    shops = [browser(lab.env()["hosts"][name]["address"]) for name in EDGES]
+    try:
+        run = playbook("playbooks/maintenance.yml", "-e", "state=on", "-e", "service=users")
+        assert run.rc == 0, run.output[-3000:]
+        run = playbook("playbooks/site.yml")
+        assert run.rc == 0, run.output[-3000:]
+        assert "In maintenance, so not tested" in run.output
+        assert statuses() == {(503, 200)}
+        assert "The shop will be back soon" in shops[0].ask("GET", "/users/me", Accept="text/html").text
+    finally:
+        run = playbook("playbooks/maintenance.yml", "-e", "state=off")
+    assert run.rc == 0, run.output[-3000:]
+    assert statuses() == {(401, 200)}

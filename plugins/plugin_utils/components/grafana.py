@@ -4,7 +4,14 @@
 
 from __future__ import annotations
 
-from ..component import Certificate, Component, Listener, on
+from ..component import Certificate, Component, Listener, Model, on
+from ..model.project_files import absolute
+
+
+def dashboards_view(model: Model) -> list[str]:
+    """Return the files of the dashboards that the inventory adds."""
+    return [absolute(model.platform.project_dir, path) for path in model.platform.dashboards]
+
 
 COMPONENT = Component(
     name="grafana",
@@ -17,4 +24,5 @@ COMPONENT = Component(
         for kind in ("admin", "secret_key")
     ],
     certificates=(Certificate("grafana", reload=("grafana-server.service",)),),
+    views={"dashboards": dashboards_view},
 )

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from typing import Any
 
@@ -19,6 +20,7 @@ from ..model.platform.inventory import Host
 from ..model.platform.parameters import check_directives, check_lines
 from ..model.platform.public_names import preview_wildcard
 from ..model.problems import Report
+from ..model.project_files import absolute
 from ..model.rules.file_rules import STATIC, served_volume
 from ..model.rules.wildcard_rules import check_wildcards
 from .acme import acme_view, check_acme
@@ -59,12 +61,14 @@ def nginx_view(host: Host, model: Model) -> dict[str, Any] | None:
         "certificate": "edge",
         "locations": locations(public),
         "files": files(public),
+        "routes": routes(public),
         **_copies(public, model.catalog),
         "virtual_hosts": [
             {
                 "name": hostname,
                 "locations": locations(own),
                 "files": files(own),
+                "routes": routes(own),
                 **_certificate(hostname, model),
                 **_copies(own, model.catalog),
                 **_allowed(own),
@@ -88,11 +92,52 @@ def nginx_view(host: Host, model: Model) -> dict[str, Any] | None:
         ],
         "longest_silence_s": longest_silence(model.catalog),
         "cdn": _cdn(model),
+        "error_pages": {
+            name: absolute(model.platform.project_dir, path)
+            for name, path in model.platform.error_pages.items()
+        },
         "directives": {
             context: [f"{line.strip().removesuffix(';')};" for line in lines]
             for context, lines in model.platform.nginx.items()
         },
     }
+
+
+def maintenance_view(model: Model) -> dict[str, dict[str, str]]:
+    """Return by service the name of its maintenance file (``files``), and for other entries why they have none."""
+    services = model.catalog.services
+    refused = {name: reason for name, service in services.items() if (reason := _no_maintenance(service))}
+    return {
+        "files": {name: _maintenance_file(name, services) for name in services if name not in refused},
+        "refused": refused,
+    }
+
+
+def _no_maintenance(service: Service) -> str:
+    if service.part_of:
+        return f"is a part of {service.part_of}, and has no routes of its own"
+    if not service.routes:
+        return "has no routes, so the edges send it no requests"
+    if service.ingress == "haproxy":
+        return "has `ingress: haproxy`, so its requests bypass NGINX and its maintenance page"
+    return ""
+
+
+def _maintenance_file(name: str, services: Mapping[str, Service]) -> str:
+    """Return the first name of a service, so that it stays in maintenance when it is renamed."""
+    return services[name].renamed_from or name
+
+
+def routes(services: Mapping[str, Service]) -> list[dict[str, str]]:
+    """Return the routes of one host name as regular expressions, each with its maintenance file; the longest last."""
+    owners = {route: name for name, service in services.items() for route in service.routes}
+    return [
+        {
+            "pattern": f"^{re.escape(route)}{'' if route.endswith('/') else '(/|$)'}",
+            "maintenance": _maintenance_file(owners[route], services),
+        }
+        for route in sorted(owners, key=len)
+    ]
 
 
 def _certificate(hostname: str | None, model: Model) -> dict[str, str]:
@@ -152,14 +197,14 @@ def locations(services: Mapping[str, Service]) -> list[dict[str, Any]]:
     and of a static site, for every route of another service below them, and one for all else.
     """
     cached = {path: name for name, service in services.items() for path in service.cache}
-    routes = {route: name for name, service in services.items() for route in service.routes}
+    owners = {route: name for name, service in services.items() for route in service.routes}
     own = {
-        route: name for route, name in routes.items() if services[name].static or _max_bytes(services[name])
+        route: name for route, name in owners.items() if services[name].static or _max_bytes(services[name])
     }
     special = {**cached, **own}
     kept_out = [
         route
-        for route, name in routes.items()
+        for route, name in owners.items()
         if any(is_below(route, path) and other != name for path, other in special.items())
     ]
     return [
@@ -227,6 +272,7 @@ COMPONENT = Component(
     views={
         "acme": acme_view,
         "cdn_purge": lambda model: model.platform.cdn.purge if model.platform.cdn else [],
+        "maintenance": maintenance_view,
     },
     host_views={"nginx": nginx_view},
     check=_check,

@@ -148,6 +148,26 @@ argument_specs:
               volume:
                 description: The volume that has this folder. Below it, links are not followed.
                 type: str
+          routes: &routes
+            description: The routes of services, for their maintenance. The last one that matches counts.
+            type: list
+            elements: dict
+            default: []
+            options:
+              pattern:
+                description: Regular expression of the paths.
+                type: str
+                required: true
+              maintenance:
+                description: Name of the service in C(nginx_maintenance_services).
+                type: str
+                required: true
+          error_pages:
+            description:
+              - HTML files on the controller that replace the role's pages, by status, C(default) for all other errors, and C(maintenance).
+                They are served as they are.
+            type: dict
+            default: {}
           hidden_static: &hidden_static
             description: Services whose files below C(/static/) are not served at these names.
             type: list
@@ -173,6 +193,7 @@ argument_specs:
                 type: str
                 required: true
               files: *files
+              routes: *routes
               hidden_static: *hidden_static
               allow_from:
                 description: The networks of users that reach this name. Default is everyone.
@@ -357,6 +378,21 @@ argument_specs:
       nginx_maintenance:
         description: Whether maintenance mode is on.
         type: bool
+        required: true
+  service_maintenance:
+    short_description: Turn maintenance of single services on or off
+    description:
+      - Like maintenance mode, but only for the C(routes) of these services, also of static sites. Maintenance mode of the whole edge
+        is not changed. NGINX is not reloaded.
+    options:
+      nginx_maintenance:
+        description: Whether maintenance is on.
+        type: bool
+        required: true
+      nginx_maintenance_services:
+        description: Names of the services, as in C(routes) of C(nginx_site). An empty list turns it off for all.
+        type: list
+        elements: str
         required: true
   drain:
     short_description: Drain the edge, or end that

@@ -4,6 +4,8 @@
   tandem.platform.files:
     directories:
       - path: "{{ __nginx_errors_directory }}"
+      - path: "{{ __nginx_own_pages_directory }}"
+        purge: true
       - path: "{{ nginx_status_socket | dirname }}"
         group: "{{ nginx_status_group }}"
         mode: "0750"
@@ -24,7 +26,7 @@
       - path: /etc/systemd/system/logrotate.timer.d
     files:
       - template: nginx.conf.j2
-        path: /etc/nginx/nginx.conf
+        path: "{{ __nginx_configuration }}"
         validate: nginx -t -q -c %s
         notify: [Reload NGINX]
       - template: unit.conf.j2

@@ -1,18 +1,23 @@
 ---
 __nginx_error_log_unit: tandem-nginx-error-log.service
+__nginx_configuration: /etc/nginx/nginx.conf
 __nginx_cache_directory: /var/cache/nginx
 __nginx_maintenance_file: /etc/nginx/tandem/maintenance
+# It has a file for each service in maintenance.
+__nginx_maintenance_directory: /etc/nginx/tandem/maintenance.d
+__nginx_maintenance_paths: "{{ nginx_maintenance_services | unique | map('regex_replace', '^', __nginx_maintenance_directory ~ '/') }}"
+__nginx_maintenance_text: "While this file exists, this service is in maintenance (playbook maintenance.yml).\n"
 # Servers by their names: the public names share one, except if each can have another certificate.
 __nginx_servers: >-
   {%- set servers = [] -%}
   {%- for names in nginx_site.public_names | batch(1 if nginx_acme else nginx_site.public_names | length) -%}
   {%- set _ = servers.append({'names': names, 'locations': nginx_site.locations, 'files': nginx_site.files | default([]),
-                              'hidden_static': nginx_site.hidden_static | default([])}) -%}
+                              'hidden_static': nginx_site.hidden_static | default([]), 'routes': nginx_site.routes | default([])}) -%}
   {%- endfor -%}
   {%- for host in nginx_site.virtual_hosts | default([]) -%}
   {%- set _ = servers.append({'names': [host.name], 'locations': host.locations, 'files': host.files | default([]),
                               'hidden_static': host.hidden_static | default([]), 'allow_from': host.allow_from | default(none),
-                              'certificate': host.certificate | default(host.name)}) -%}
+                              'certificate': host.certificate | default(host.name), 'routes': host.routes | default([])}) -%}
   {%- endfor -%}
   {{ servers }}
 # In /run: an edge that was drained for a reboot is in use again after it.
@@ -41,10 +46,12 @@ __nginx_upload_types:
   video/webm: webm
 __nginx_errors_path: /.well-known/tandem/errors/
 __nginx_errors_directory: /etc/nginx/tandem/errors
+__nginx_own_pages: "{{ nginx_site.error_pages | default({}) }}"
+__nginx_own_pages_directory: /etc/nginx/tandem/pages
 # Compressed types in addition to text/html, which NGINX always compresses.
 __nginx_compressible: [application/json, application/problem+json, application/xml, image/svg+xml, text/css, text/javascript, text/plain]
 
-# Errors of the edge: for programs (RFC 9457), and for people in the languages of the shop. `router` marks those
+# Errors of the edge: for programs (RFC 9457), and for people in English and Russian. `router` marks those
 # that HAProxy also returns; NGINX replaces them by its pages. Errors without `detail` come only from HAProxy, which has its own documents.
 __nginx_errors:
   - name: "400"
@@ -136,8 +143,8 @@ __nginx_errors:
     status: 503
     title: Service Unavailable
     detail: Maintenance is under way. The request was not processed.
-    en: {title: We are working on it, text: "The shop will be back soon. Your request was not processed."}
-    ru: {title: Ведутся технические работы, text: "Магазин скоро откроется снова. Ваш запрос не обработан."}
+    en: {title: We are working on it, text: "This site will be back soon. Your request was not processed."}
+    ru: {title: Ведутся технические работы, text: "Сайт скоро снова заработает. Ваш запрос не обработан."}
 
 __nginx_https_url: "https://$host{{ '' if nginx_site.https_port == 443 else ':' ~ nginx_site.https_port }}$request_uri"
 __nginx_acme_thumbprint: >-
@@ -202,4 +209,6 @@ __nginx_error_files: >-
   {{ __nginx_errors | selectattr('detail', 'defined')
      | tandem.platform.for_each({'path': __nginx_errors_directory ~ '/{[name]}.json', 'template': 'error.json.j2'}, ['error'])
      + __nginx_errors | product(['en', 'ru'])
-     | tandem.platform.for_each({'path': __nginx_errors_directory ~ '/{0[name]}.{1}.html', 'template': 'error.html.j2'}, ['error', 'language']) }}
+     | tandem.platform.for_each({'path': __nginx_errors_directory ~ '/{0[name]}.{1}.html', 'template': 'error.html.j2'}, ['error', 'language'])
+     + __nginx_own_pages.items() | list
+     | tandem.platform.for_each({'path': __nginx_own_pages_directory ~ '/{0}.html', 'source': '{1}'}) }}

@@ -168,6 +168,11 @@ EXAMPLES = {
         {"global": ["tune.bufsize 32768"]},
         {"defaults": ["option splice-auto"], "global": []},
     ],
+    "Platform.error_pages": [
+        {"maintenance": "files/page.html"},
+        {"404": "files/page.html", "default": "files/page.html"},
+    ],
+    "Platform.dashboards": [["files/dashboard.json"]],
     "Platform.virtual_ips": virtual_ips,
     "VirtualIp.address": ["10.0.0.1"],
     "VirtualIp.address6": ["fd00::1"],

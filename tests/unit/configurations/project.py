@@ -23,6 +23,8 @@ FILES = {
     "tool==1.2.lock": "gunicorn==23.0.0\npika==1.4.0\n",
     "files/service.env": "# A comment\nCOLOUR=deep blue\nEMPTY=\n",
     "files/other.env": "LEVEL='quoted #'\n",
+    "files/page.html": "<h1>{{ not a template }}</h1>",
+    "files/dashboard.json": '{"title": "Own"}',
     "files/init.sql": "select 1;\n",
     "files/password": f"{PASSWORD}\n",
     "files/repository.asc": KEY,

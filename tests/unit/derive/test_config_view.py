@@ -28,6 +28,8 @@ def test_all_views_of_all_hosts(case):
         *(
             "acme",
             "cdn_purge",
+            "maintenance",
+            "dashboards",
             "apps",
             "smoke",
             "alerts",

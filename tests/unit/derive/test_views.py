@@ -802,6 +802,12 @@ def test_nginx(case):
         "certificate": "edge",
         "locations": [{"match": "/", "cached": None, "max_bytes": None}],
         "files": [],
+        "routes": [
+            {"pattern": "^/mails(/|$)", "maintenance": "order-mail"},
+            {"pattern": "^/users/", "maintenance": "users"},
+            {"pattern": "^/mails/sent/", "maintenance": "order-mail"},
+        ],
+        "error_pages": {},
         "uploads": [],
         "longest_silence_s": 3600,
         "cdn": None,
@@ -928,6 +934,7 @@ def test_services_with_hostnames(case):
     assert locations(case) == [("/", "users")]
     assert views["nginx"]["virtual_hosts"] == [
         {"name": name, "locations": [{"match": "/", "cached": None, "max_bytes": None}], "files": []}
+        | {"routes": [{"pattern": "^/", "maintenance": "order-mail"}]}
         for name in ("mail.example.org", "post.example.org")
     ]
     assert views["certificates"][1]["subject_alt_names"] == [

@@ -16,6 +16,10 @@ platform_firewall: {operators: [0.0.0.0/0, "::/0"]}
 platform_project_dir: "{{ inventory_dir }}/../.."
 platform_secrets_dir: "{{ inventory_dir }}/.secrets"
 platform_build_reads: []
+platform_error_pages: {maintenance: inventories/shop/maintenance.html}
+platform_dashboards:
+  - inventories/shop/dashboards/tandem-business.json
+  - inventories/shop/dashboards/tandem-weather.json
 platform_postgres:
   parameters: {max_connections: 340, shared_buffers: 128MB}
 # High limits, because the lab's load comes from one address; docs/edge.md explains how to choose them.

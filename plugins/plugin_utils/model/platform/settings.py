@@ -29,6 +29,7 @@ from .dns import Dns, VirtualIp
 from .firewall import Firewall
 from .gateway import Gateway
 from .logs import Logs
+from .own_files import ErrorPages, check_dashboards, check_error_pages
 from .prometheus_settings import PrometheusSettings
 
 Network = ipaddress.IPv4Network | ipaddress.IPv6Network
@@ -297,6 +298,15 @@ class Platform(Strict):
             "tools](#parameters-of-the-tools).",
         ),
     ]
+    error_pages: Annotated[
+        ErrorPages,
+        Field(
+            default_factory=dict,
+            description="HTML files of the project that replace [pages of the edges](edge.md#your-own-pages): by "
+            "status, `default` for all other errors, and `maintenance`.",
+            examples=["platform_error_pages: {maintenance: pages/maintenance.html}"],
+        ),
+    ]
     edge_certificate: Annotated[
         EdgeCertificate | None,
         Field(description="Your own certificate for the edges. Without it, the platform CA signs one."),
@@ -347,6 +357,15 @@ class Platform(Strict):
             description="Retention, and additional targets and rules: [keys](#platform_prometheus).",
         ),
     ]
+    dashboards: Annotated[
+        list[str],
+        Field(
+            default_factory=list,
+            description="JSON files of the project with [additional dashboards](dashboards.md#your-own-dashboards) "
+            "for Grafana.",
+            examples=["platform_dashboards: [dashboards/sales.json]"],
+        ),
+    ]
     logs: Annotated[
         Logs, Field(default_factory=Logs, description="Where the hosts' [logs](logs.md) are stored.")
     ]
@@ -390,6 +409,8 @@ def read_platform(variables: Mapping[str, Any], files: ProjectFiles, report: Rep
         return None
     _check_sites(platform, report)
     _check_edge_certificate(platform, files, report)
+    check_error_pages(platform.error_pages, platform.project_dir, files, report)
+    check_dashboards(platform.dashboards, platform.project_dir, files, report)
     check_alerts(platform.alerts, platform.project_dir, files, report)
     check_backups(platform.backups, platform.project_dir, files, report)
     check_buckets(platform.buckets, platform.project_dir, files, report)
