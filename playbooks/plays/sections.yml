@@ -32,4 +32,6 @@
     - name: Show the messages of the skipped sections
       ansible.builtin.debug:
         msg: "{{ messages }}"
+      vars:
+        progress_notices: true
       run_once: true

@@ -65,6 +65,7 @@ def test_new_names_all_problems_and_finds_the_addresses(lab, user):
     ):
         assert problem in shown
     assert "node2:" not in shown.partition("Failed")[2] and "[WARNING]" not in shown
+    assert "Notices:" not in shown
     hosts = yaml.safe_load((user.folder / "inventory/hosts.yml").read_text())["all"]["children"]["platform"][
         "hosts"
     ]

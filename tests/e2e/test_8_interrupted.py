@@ -25,7 +25,6 @@ def test_make_lab_continues_after_an_interruption(lab, logs, browser, request):
     for number, play in enumerate(PLAYS, 1):
         log = logs / f"interrupted-{number}.log"
         assert make_lab(log, until=play) != 0, f"not interrupted after {play}:\n{log.read_text()[-4000:]}"
-        assert play in log.read_text(), log.read_text()[-4000:]
     log = logs / "interrupted-continued.log"
     assert make_lab(log) == 0, log.read_text()[-4000:]
     wait_settled(lab)

@@ -21,8 +21,12 @@ TASK = re.compile(r"TASK \[(.*)\] ")
 def run_until(command: Sequence[str], log: Path, play: str | None = None, **options: Any) -> int:
     """Run a command and return its exit code. Press Ctrl-C some seconds after `play` has ended.
 
-    `options` go to `subprocess.Popen`.
+    Raises AssertionError if the command ends before. `options` go to `subprocess.Popen`.
     """
+    # Only Ansible's log has all plays.
+    logged = log.with_suffix(".ansible.log")
+    logged.write_text("")
+    options["env"] = {**options.get("env", os.environ), "ANSIBLE_LOG_PATH": str(logged)}
     with log.open("w") as output:
         # A terminal sends the signal to the whole process group.
         process = subprocess.Popen(
@@ -35,13 +39,22 @@ def run_until(command: Sequence[str], log: Path, play: str | None = None, **opti
         )
         end = time.monotonic() + TIMEOUT
         while process.poll() is None and time.monotonic() < end:
-            if play and play in log.read_text():
+            if play and has_ended(play, logged.read_text()):
                 time.sleep(SECONDS_AFTER)
                 break
             time.sleep(0.2)
         if process.poll() is None:
             os.killpg(process.pid, signal.SIGINT)
-        return process.wait(60)
+        code = process.wait(60)
+    assert not play or has_ended(play, logged.read_text()), log.read_text()[-4000:]
+    return code
+
+
+def has_ended(play: str, logged: str) -> bool:
+    """Return whether Ansible's log has a play with tasks, and another play after it."""
+    plays = logged.split("PLAY [")[1:]
+    ran = [number for number, text in enumerate(plays) if text.startswith(f"{play}]") and TASK.search(text)]
+    return bool(ran) and not all(text.startswith(f"{play}]") for text in plays[ran[0] :])
 
 
 def kill_at_task(command: Sequence[str], log: Path, number: int, **options: Any) -> str | None:

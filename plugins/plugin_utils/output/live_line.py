@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""A status line at the end of a terminal's output."""
+"""What a run is doing: a line at the end of a terminal's output, or a line now and then in other output."""
 
 from __future__ import annotations
 
@@ -9,10 +9,23 @@ import os
 import threading
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 
 CLEAR = "\r\033[2K"
 INTERVAL_SECONDS = 1.0
+
+
+def report_regularly(descriptor: int, text: Callable[[], str]) -> None:
+    """Ask for a text every second, and write it as a line unless it is empty. Takes no lock, as `LiveLine`."""
+
+    def run() -> None:
+        with suppress(OSError):  # nobody reads any more
+            while True:
+                time.sleep(INTERVAL_SECONDS)
+                if line := text():
+                    os.write(descriptor, f"{line}\n".encode(errors="replace"))
+
+    threading.Thread(target=run, daemon=True).start()
 
 
 class LiveLine:

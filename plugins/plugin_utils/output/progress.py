@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import math
 import time
 from collections.abc import Callable, Mapping
@@ -18,7 +19,10 @@ SUDO_ERRORS = ("Missing sudo password", "Incorrect sudo password")
 SUDO_FIX = "Next: enter the password on a terminal (--ask-become-pass), or allow sudo with NOPASSWD (docs/servers.md)"
 DEBUG_ACTIONS = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # They may ask a question, which the line of the running play would overwrite.
-ASKING_ACTIONS = ("tandem.platform.review",)
+ASKING_ACTIONS = ("tandem.platform.review", "pause", "ansible.builtin.pause", "ansible.legacy.pause")
+# A play that takes longer is listed even without a change. Without a terminal, it says from then on what it does.
+LONG_SECONDS = 10
+REPORT_SECONDS = 30
 
 
 def duration(seconds: float) -> str:
@@ -37,6 +41,7 @@ class Stage:
     may_ask: bool = False
     state: str = "skipped"
     waiting: dict[str, None] = field(default_factory=dict)
+    next_report: float = LONG_SECONDS
     started: float = field(init=False)
 
     def __post_init__(self) -> None:
@@ -47,9 +52,26 @@ class Stage:
         order = ("skipped", "ok", "changed", "failed")
         self.state = max(self.state, state, key=order.index)
 
+    @property
+    def seconds(self) -> float:
+        """The time since its start."""
+        return self.clock() - self.started
+
+    @property
+    def has_worked(self) -> bool:
+        """Whether it has changed something, has failed, or took long."""
+        return self.state in ("changed", "failed") or (self.state == "ok" and self.seconds >= LONG_SECONDS)
+
     def line(self) -> str:
         """Return the line of a finished play."""
-        return f"{duration(self.clock() - self.started):>6}  {self.state:<8} {self.name}"
+        return f"{duration(self.seconds):>6}  {self.state:<8} {self.name}"
+
+    def report(self) -> str:
+        """Return the line of a play that runs, if another one is due. For output that is no terminal."""
+        if self.seconds < self.next_report:
+            return ""
+        self.next_report = self.seconds + REPORT_SECONDS
+        return self.live()
 
     def live(self) -> str:
         """Return the line of a play that runs."""
@@ -58,8 +80,8 @@ class Stage:
         hosts = list(self.waiting)
         more = f" and {len(hosts) - HOSTS_SHOWN} more" if len(hosts) > HOSTS_SHOWN else ""
         where = f" on {', '.join(hosts[:HOSTS_SHOWN])}{more}" if hosts else ""
-        task = f": {self.task}{where}" if self.task else ""
-        return f"{duration(self.clock() - self.started):>6}  {self.name}{task}"
+        task = f": {self.task}" if self.task not in ("", self.name) else ""
+        return f"{duration(self.seconds):>6}  {'running':<8} {self.name}{task}{where}"
 
 
 def text_of(value: Any) -> str:
@@ -84,6 +106,12 @@ def debug_text(result: Mapping[str, Any]) -> str:
         return text_of(result["msg"])
     shown = [value for key, value in result.items() if key not in {"changed", "failed"} and key[0] != "_"]
     return text_of(shown[0]) if shown else ""
+
+
+def document_text(result: Mapping[str, Any]) -> str:
+    """Return the message of a debug task as JSON if it is a mapping; otherwise an empty text."""
+    message = result.get("msg")
+    return json.dumps(message, indent=2, default=str) if isinstance(message, Mapping) else ""
 
 
 def failure_text(result: Mapping[str, Any]) -> str:

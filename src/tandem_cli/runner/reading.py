@@ -38,13 +38,13 @@ class NoHostAnswers(AnsibleError):
     _exit_code = ExitCode.HOST_FAILED
 
 
-def prepare(internals: ModuleType, inventory: Any, variables: Any) -> None:
-    """Give the plays in `playbooks/reads` the results `platform` and `reach`.
+def prepare(internals: ModuleType, notices: list[str], inventory: Any, variables: Any) -> None:
+    """Give the plays in `playbooks/reads` the results `platform` and `reach`, and add to `notices`.
 
     Raises `NoHostAnswers`, and `NeedsPlaybook` if anything else is wrong.
     """
     try:
-        validate(internals, inventory, variables)
+        validate(internals, notices, inventory, variables)
     except NoHostAnswers:
         raise
     except Exception as error:
@@ -53,7 +53,7 @@ def prepare(internals: ModuleType, inventory: Any, variables: Any) -> None:
     gc.enable()
 
 
-def validate(internals: ModuleType, inventory: Any, variables: Any) -> None:
+def validate(internals: ModuleType, notices: list[str], inventory: Any, variables: Any) -> None:
     """Do what validate.yml and plays/reach.yml do.
 
     Raises `NoHostAnswers`, and `NeedsPlaybook` if the inventory is invalid.
@@ -74,8 +74,7 @@ def validate(internals: ModuleType, inventory: Any, variables: Any) -> None:
     process.join()
     if platform.get("failed"):
         raise NeedsPlaybook
-    for notice in platform["notices"]:
-        display.warning(notice)
+    notices += platform["notices"]
     if reach.get("failed"):
         raise NoHostAnswers(reach["msg"])
     for host in inventory.get_hosts("platform"):
@@ -85,7 +84,8 @@ def validate(internals: ModuleType, inventory: Any, variables: Any) -> None:
         inventory.add_host(name, group="unreachable")
     if reach["reasons"]:
         away = ", ".join(f"{name} ({reason})" for name, reason in reach["reasons"].items())
-        display.display(f"Excluded from this run: {away}")
+        wants_json = variables.extra_vars.get("output_format") == "json"
+        display.display(f"Excluded from this run: {away}", stderr=wants_json)
 
 
 def read(playbook: str, arguments: list[str]) -> int:
@@ -105,8 +105,12 @@ def read(playbook: str, arguments: list[str]) -> int:
     # Ansible finds those beside a playbook. The playbooks that only read are one folder deeper.
     callback_loader.add_directory(str(collection.FOLDER / "playbooks" / "callback_plugins"))
     words = [f"{collection.NAME}.reads.{playbook}", *arguments]
+    notices: list[str] = []
+    code = 0
     try:
-        internals.run_playbook(words, partial(prepare, internals), NeedsPlaybook)
+        internals.run_playbook(words, partial(prepare, internals, notices), NeedsPlaybook)
     except SystemExit as end:
-        return int(end.code or 0)
-    return 0
+        code = int(end.code or 0)
+    for notice in notices:
+        display.warning(notice)
+    return code

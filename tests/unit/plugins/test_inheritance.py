@@ -13,7 +13,7 @@ PROGRAM = """
 import sys
 from ansible.plugins.loader import filter_loader, init_plugin_loader
 init_plugin_loader([sys.argv[1]])
-from ansible_collections.tandem.platform.plugins.plugin_utils.output import inheritance
+from ansible_collections.tandem.platform.plugins.plugin_utils.controller import preload
 preload.load_common()
 assert "map" in filter_loader._cached_non_collection_wrappers
 assert "ansible_collections.tandem.platform.plugins.filter.status_report" in sys.modules

@@ -1,18 +1,24 @@
 """The callback `progress`: what is on the screen, and what is only in the log."""
 
+import json
 import os
 import pty
 import re
+import signal
 import subprocess
 import sys
 
 import pytest
+import yaml
+from ansible_collections.tandem.platform.plugins.plugin_utils.output.notices import Notices
 from ansible_collections.tandem.platform.plugins.plugin_utils.output.progress import (
     Stage,
     debug_text,
     duration,
     failure_text,
 )
+
+from tests.support.terminal import converse
 
 TASKS = [
     {
@@ -124,10 +130,123 @@ def test_a_play_shows_its_most_important_state_and_the_hosts_it_waits_for():
     stage = Stage("Deploy Postgres", clock=lambda: now[0])
     stage.task, stage.waiting = "Start", dict.fromkeys(["a", "b", "c", "d", "e"])
     now[0] = 75.4
-    assert stage.live() == "  1:15  Deploy Postgres: Start on a, b, c and 2 more"
+    assert stage.live() == "  1:15  running  Deploy Postgres: Start on a, b, c and 2 more"
     stage.record("changed")
     stage.record("ok")
     assert stage.line() == "  1:15  changed  Deploy Postgres"
+
+
+def test_only_plays_with_work_are_listed_and_long_ones_say_what_they_do():
+    now = [0.0]
+    stage = Stage("Build", clock=lambda: now[0], task="Build")
+    stage.record("ok")
+    assert not stage.has_worked
+    reports = []
+    for now[0] in range(75):
+        reports.append(stage.report())
+    assert list(filter(None, reports)) == [f"  {time}  running  Build" for time in ("0:10", "0:40", "1:10")]
+    assert stage.has_worked
+
+
+def test_the_same_notice_of_several_hosts_is_one():
+    notices, hosts = Notices(), ("a", "b")
+    for host in ("b", "a", "a"):
+        notices.add(f"{host}: No clock.", hosts)
+        notices.add(f"{host}: It is not installed on {host}: no package", hosts)
+        notices.add(f"{host}:\nKept:\nrm /{host}", hosts)
+        notices.add("[WARNING]: c: is no host", hosts)
+    assert notices.take() == [
+        "- a, b: No clock.",
+        "- It is not installed on a, b: no package",
+        "- b:\n  Kept:\n  rm /b",
+        "- c: is no host",
+        "- a:\n  Kept:\n  rm /a",
+    ]
+    notices.add("a: No clock.", hosts)
+    assert notices.take() == []
+
+
+def debug(message, **more):
+    return {"ansible.builtin.debug": {"msg": message}, **more}
+
+
+WARN = {"warn": {}}
+WARNING_ACTION = """
+from ansible.plugins.action import ActionBase
+
+class ActionModule(ActionBase):
+    def run(self, tmp=None, task_vars=None):
+        self._display.warning("of a worker")
+        return {"warnings": ["of a result"]}
+"""
+NOTICES = "\nNotices:\n- of a worker\n- of a result\n"
+
+
+@pytest.fixture
+def command(player):
+    """Return a function that returns the command for plays on two hosts, and its environment."""
+    (player.directory / "action_plugins").mkdir()
+    (player.directory / "action_plugins/warn.py").write_text(WARNING_ACTION)
+    environment = {
+        **os.environ,
+        "ANSIBLE_CONFIG": str(player.directory / "ansible.cfg"),
+        "ANSIBLE_STDOUT_CALLBACK": "tandem.platform.progress",
+        "ANSIBLE_LOG_PATH": str(player.directory / "log"),
+        "ANSIBLE_NOCOLOR": "1",
+    }
+
+    def made(*plays):
+        book = player.directory / "book.yml"
+        book.write_text(yaml.safe_dump([{"hosts": "all", "gather_facts": False, **play} for play in plays]))
+        return [sys.executable, "-m", "ansible", "playbook", "-ia,b", "-clocal", str(book)], environment
+
+    return made
+
+
+def test_notices_and_the_ending_come_last_also_after_a_failure(command, player):
+    replayed = debug(["c", "a: No clock."], run_once=True, vars={"progress_notices": True})
+    words, environment = command(
+        {"name": "Idle", "tasks": [WARN]},
+        {"name": "Section", "hosts": "all:!settled_hosts", "tasks": [replayed, debug("No clock.")]},
+        {"name": "End", "tasks": [debug("https://a/", run_once=True, vars={"progress_ending": True})]},
+        {"name": "Break", "tasks": [WARN, {"ansible.builtin.fail": {}}]},
+    )
+    done = subprocess.run(words, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    assert done.returncode == 2
+    before, _, end = done.stdout.partition("Failed on a, b; nothing changed\n")
+    assert end == f"{NOTICES}- c\n- a, b: No clock.\n\nhttps://a/\n"
+    assert "failed   Break" in before and "of a" not in before and "clock" not in before
+    log = (player.directory / "log").read_text()
+    assert log.index("of a worker") < log.index("PLAY [Section]") < log.index("No clock.")
+
+
+def test_notices_come_before_a_question(command, player):
+    words, environment = command({"tasks": [WARN, {"ansible.builtin.pause": {"prompt": "Continue?"}}]})
+    code, shown = converse(
+        ["setsid", "--ctty", "--wait", *words], {"Continue?": "y"}, player.directory, environment
+    )
+    assert code == 0 and shown.count("of a result") == 1
+    assert shown.index("- of a result") < shown.index("Continue?")
+
+
+def test_a_long_play_reports_without_a_terminal_and_notices_follow_an_interruption(command):
+    sleep = {"name": "Sleep", "ansible.builtin.command": "sleep 100"}
+    words, environment = command({"name": "Wait", "tasks": [WARN, sleep]})
+    with subprocess.Popen(words, env=environment, stderr=subprocess.PIPE, text=True) as process:
+        line = process.stderr.readline()
+        process.send_signal(signal.SIGINT)
+        rest = process.stderr.read()
+    assert re.fullmatch(r"  0:1\d  running  Wait: Sleep on a, b\n", line)
+    assert rest.endswith(NOTICES), rest
+
+
+def test_only_the_document_is_on_the_standard_output(command):
+    tasks = [WARN, debug("Excluded"), debug({"text": "{{ text }}", "none": []}, run_once=True)]
+    words, environment = command({"tasks": tasks})
+    given = json.dumps({"output_format": "json", "text": {"__ansible_unsafe": "{{ 6 * 7 }}"}})
+    done = subprocess.run([*words, f"-e{given}"], env=environment, capture_output=True, text=True, check=True)
+    assert json.loads(done.stdout) == {"text": "{{ 6 * 7 }}", "none": []}
+    assert "a: Excluded" in done.stderr and NOTICES in done.stderr
 
 
 def test_texts():
