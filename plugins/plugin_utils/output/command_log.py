@@ -17,8 +17,8 @@ READING = {
 # Variables of the playbooks whose values name things of the platform, moments or numbers.
 SHOWN = {
     *("at", "backups_at", "branch", "component", "confirm", "copy", "database", "days", "follow", "host"),
-    *("id", "lines", "release", "remove", "rotate", "secret", "service", "signing_key", "state", "step"),
-    *("tables", "to", "volume"),
+    *("id", "lines", "release", "remove", "rotate", "secret", "service", "signing_key", "since", "state"),
+    *("step", "tables", "to", "volume"),
 }
 VALUE_CHARACTERS = 200
 MOST_CHARACTERS = 2000

@@ -8,22 +8,17 @@ import re
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from datetime import UTC, datetime
 from functools import cached_property, partial
 from typing import Any
 
 from ...module_utils.s3_client import OWNER, Client, StoreError, Version
 from ...module_utils.secret_copy import COPY
+from ...module_utils.times import seconds_of
 from .restoring import Copy
 from .store import SecretError
 
 # The key may not list versions, or the store has none.
 WITHOUT_VERSIONS = (400, 403, 501)
-# ISO 8601, or as Tandem prints times. `fromisoformat` alone takes 04.05 for 04:00:00.05, and 04-05 for an offset.
-TIME = re.compile(
-    r"(?:(?:MON|TUE|WED|THU|FRI|SAT|SUN) )?(?P<time>\d{4}-?\d\d-?\d\d(?:[ T_-]\d\d(?P<minutes>:?\d\d"
-    r"(?::?\d\d(?:[.,]\d+)?)?)?)?) ?(?:UTC|Z|(?(minutes)(?P<offset>[+-]\d\d(?::?\d\d)?)))?"
-)
 
 
 @dataclass(frozen=True)
@@ -89,11 +84,9 @@ def _explained() -> Iterator[None]:
 
 def _seconds(text: str) -> float:
     """Return a time, by default in UTC, in seconds of time.time()."""
-    found = TIME.fullmatch(" ".join(text.upper().split()))
     try:
-        moment = datetime.fromisoformat(found["time"] + (found["offset"] or "") if found else "")
+        return seconds_of(text)
     except ValueError:
         raise SecretError(
             f'{text!r} is not a time. Next: write it as "2026-12-31 23:59:59", in UTC'
         ) from None
-    return moment.replace(tzinfo=moment.tzinfo or UTC).timestamp()
