@@ -7,7 +7,7 @@
   import_playbook: plays/reach.yml
 
 - name: List the backups
-  hosts: data:witness:!unreachable
+  hosts: platform:!unreachable
   gather_facts: false
   become: true
   tasks:
@@ -21,5 +21,9 @@
 
     - name: List the backups
       ansible.builtin.debug:
-        msg: "{{ repository.status | tandem.platform.backup_table }}"
-      when: inventory_hostname in platform.backups.repositories
+        msg: "{{ found | tandem.platform.report('backups', output_format | default('text')) }}"
+      vars:
+        found:
+          hosts: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'repository'))) }}"
+          unreachable: "{{ reach.excluded + ansible_play_hosts_all | difference(ansible_play_hosts) }}"
+      run_once: true

@@ -2,7 +2,7 @@
 # Lists, shows, requeues or drops messages that a service could not process (docs/events.md):
 #   ansible-playbook tandem.platform.dead_letters -e service=orders -e verb=list
 # Verbs: list, show (-e id=ID), requeue (-e id=ID, or id=all), drop (-e id=ID -e confirm=ID -e "reason='TEXT'").
-# A service includes all of its consumers; you can also name one part.
+# A service includes all of its consumers; you can also name one part. For list and show: -e output_format=json (docs/status.md).
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 
@@ -66,3 +66,16 @@
         msg: "{{ lines if lines else 'There are no dead letters.' if verb == 'list' else 'Done.' }}"
       vars:
         lines: "{{ dead_letters_answers.results | map(attribute='stdout_lines') | flatten }}"
+      when: output_format | default('text') != 'json' or verb not in ['list', 'show']
+
+- name: Show the dead letters of all consumers as one document
+  hosts: dead_letters_asked
+  gather_facts: false
+  tasks:
+    - name: Show the document
+      ansible.builtin.debug:
+        msg: "{{ dict(ansible_play_hosts | zip(results)) | tandem.platform.report('dead_letters', 'json') }}"
+      vars:
+        results: "{{ ansible_play_hosts | map('extract', hostvars, ['dead_letters_answers', 'results']) }}"
+      run_once: true
+      when: output_format | default('text') == 'json' and verb in ['list', 'show']

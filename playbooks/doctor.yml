@@ -23,16 +23,23 @@
         everything: true
       register: examined
 
-    - name: Check the servers
-      tandem.platform.review:
-        step: doctor
+    - name: Check the servers, and show the result
       run_once: true
-      register: reviewed
+      block:
+        - name: Check the servers
+          tandem.platform.review:
+            step: doctor
+          register: reviewed
 
-    - name: Show the result
-      ansible.builtin.debug:
-        msg: "{{ reviewed.msg }}"
-      run_once: true
+        - name: Show the result
+          ansible.builtin.debug:
+            msg: "{{ reviewed.msg }}"
+          when: output_format | default('text') != 'json'
+      always:
+        - name: Show the document
+          ansible.builtin.debug:
+            msg: "{{ reviewed.document }}"
+          when: output_format | default('text') == 'json' and reviewed.document is defined
 
     - name: Check that all hosts answer
       ansible.builtin.assert:

@@ -12,5 +12,5 @@
   tasks:
     - name: List the previews
       ansible.builtin.debug:
-        msg: "{{ platform.previews | tandem.platform.preview_table | join('\n') }}"
+        msg: "{{ platform.previews | tandem.platform.report('previews', output_format | default('text')) }}"
       run_once: true

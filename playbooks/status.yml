@@ -1,7 +1,7 @@
 ---
 # Shows the state of the platform (docs/status.md):
 #   ansible-playbook tandem.platform.status
-# Changes nothing, works with dead hosts, and fails if there are problems.
+# Changes nothing, works with dead hosts, and fails if there are problems. For a JSON document: -e output_format=json.
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 

@@ -7,6 +7,7 @@
   become: true
   vars:
     service_verb: "{{ verb | default(action | default('')) }}"
+    service_format: "{{ 'json' if output_format | default('') == 'json' else 'text' }}"
     service_names: "{{ service.split(',') if service | default('') else platform.services | list }}"
     service_names_here: >-
       {{ platform.views[inventory_hostname].services | map(attribute='name') | select('in', service_names) }}
@@ -15,7 +16,7 @@
       ansible.builtin.assert:
         that:
           - service_verb in service_verbs
-          - service | default('') in platform.services or service_verb in ['ps', 'releases']
+          - service | default('') in platform.services or service_verb in ['ps', 'releases', 'logs']
           - service_names | difference(platform.services) | length == 0
         fail_msg: >-
           Set -e service=NAME -e verb=VERB. Services: {{ platform.services | sort | join(', ') }}.
@@ -28,7 +29,7 @@
 
     - name: Check that the service has a process
       ansible.builtin.import_tasks: ../tasks/has_process.yml
-      when: service_verb not in ['ps', 'releases']
+      when: service_verb not in ['ps', 'releases'] and service | default('') | length > 0
       tags: logs
 
     - name: Get the state of the instances
@@ -41,28 +42,33 @@
 
     - name: Show the instances or releases
       ansible.builtin.debug:
-        msg: "{{ (static + table) | join('\n') }}"
+        msg: "{{ found | tandem.platform.report('releases' if service_verb == 'releases' else 'instances', service_format) }}"
       vars:
-        sites: "{{ platform.services | dict2items | selectattr('value.static') | map(attribute='key') | select('in', service_names) }}"
-        static: >-
-          {{ ['Static sites, which have no instances: ' ~ sites | join(', ') ~ '. The edges serve the files of their last deployment.']
-             if sites else [] }}
-        answers: "{{ ansible_play_hosts | map('extract', hostvars) | selectattr('service_seen.instances', 'defined') }}"
-        names: "{{ answers | map(attribute='inventory_hostname') }}"
-        instances: "{{ dict(names | zip(answers | map(attribute='service_seen.instances'))) }}"
-        releases: "{{ dict(names | zip(answers | map(attribute='service_seen.releases'))) }}"
-        table: >-
-          {{ [] if not answers else releases | tandem.platform.release_table if service_verb == 'releases'
-             else instances | tandem.platform.service_table }}
+        found:
+          hosts: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, 'service_seen'))) }}"
+          static_sites: "{{ platform.services | dict2items | selectattr('value.static') | map(attribute='key') | select('in', service_names) }}"
+          unreachable: "{{ reach.excluded + ansible_play_hosts_all | difference(ansible_play_hosts) }}"
       run_once: true
       when: service_verb in ['ps', 'releases']
       tags: [ps, releases]
 
     # On all hosts in parallel, so that following one log does not block the others.
-    - name: Show the logs
+    - name: Read or follow the logs
       tandem.platform.service_logs:
-        name: "{{ service }}"
-        lines: "{{ lines | default(50) }}"
+        name: "{{ service_names_here | join(',') }}"
+        lines: "{{ lines | default(1000 if since | default('') else 50) }}"
         follow: "{{ follow | default(0) }}"
+        since: "{{ since | default('') }}"
+        grep: "{{ grep | default('') }}"
+        output_format: "{{ service_format if follow | default(0) | int else 'none' }}"
+      register: service_log
       when: service_verb == 'logs' and service_names_here | length > 0
+      tags: logs
+
+    - name: Show the logs
+      tandem.platform.merged_logs:
+        variable: service_log
+        output_format: "{{ service_format }}"
+      run_once: true
+      when: service_verb == 'logs' and not follow | default(0) | int
       tags: logs

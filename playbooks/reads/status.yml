@@ -28,7 +28,7 @@
 
     - name: Show the result
       ansible.builtin.debug:
-        msg: "{{ status_report.lines | join('\n') }}"
+        msg: "{{ status_report.document if output_format | default('text') == 'json' else status_report.lines | join('\n') }}"
       run_once: true
       vars: &report
         answers: "{{ ansible_play_hosts | map('extract', hostvars) | selectattr('status_seen.status', 'defined') }}"

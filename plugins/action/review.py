@@ -9,17 +9,17 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping
-from dataclasses import replace
+from dataclasses import asdict, replace
 from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleActionFail, AnsiblePromptInterrupt, AnsiblePromptNoninteractive
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils.model.problems import listing
+from ..plugin_utils.problems import listing
 from ..plugin_utils.releases.deployer import deployer
 from ..plugin_utils.review import changes, checkouts, record
-from ..plugin_utils.review.findings import CONFIRM, Finding, lines, needs_confirmation
+from ..plugin_utils.review.findings import CONFIRM, Finding, Level, lines, needs_confirmation
 from ..plugin_utils.review.record import INVENTORY, Record, Run
 from ..plugin_utils.secrets import published
 
@@ -49,7 +49,7 @@ class ActionModule(ActionBase):
         hosts = [variables["hostvars"].raw_get(host) for host in variables["ansible_play_hosts"]]
         found = [Finding(**item) for host in hosts for item in host.get("examined", {}).get("findings", ())]
         if step == "doctor":
-            return {**result, **_report(found)}
+            return {**result, **_report(found, _not_examined(variables))}
         before = self._record(hosts, variables)
         by, place, now = deployer(), str(variables.get("inventory_dir", "")), int(time.time())
         if step == "remove_host":
@@ -105,10 +105,23 @@ class ActionModule(ActionBase):
         return []
 
 
-def _report(found: list[Finding]) -> dict[str, Any]:
+def _report(found: list[Finding], unreachable: list[str]) -> dict[str, Any]:
     """Return the result of `tandem doctor`."""
-    text = "\n".join(lines(found, "error", "danger", "question", "notice"))
-    return {"failed": bool(lines(found, "error", "danger")), "msg": text or "No problems were found."}
+    levels: tuple[Level, ...] = ("error", "danger", "question", "notice")
+    findings = [asdict(item) for level in levels for item in dict.fromkeys(found) if item.level == level]
+    return {
+        "failed": bool(lines(found, "error", "danger")),
+        "msg": "\n".join(lines(found, *levels)) or "No problems were found.",
+        "document": {"findings": findings, "unreachable": unreachable},
+    }
+
+
+def _not_examined(variables: Mapping[str, Any]) -> list[str]:
+    """Return the hosts that do not answer, or on which a task has failed."""
+    lost = [
+        host for host in variables["ansible_play_hosts_all"] if host not in variables["ansible_play_hosts"]
+    ]
+    return [*variables["groups"].get("unreachable", []), *lost]
 
 
 def _check_preview(before: Record, platform: Mapping[str, Any]) -> list[str]:

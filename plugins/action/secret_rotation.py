@@ -44,6 +44,7 @@ class ActionModule(ActionBase):
         try:
             store = lookup.store(variables)
             if not arguments["name"]:
+                result["document"] = {"families": families.described(store, arguments["secrets"])}
                 return {**result, "changed": False, "lines": families.overview(store, arguments["secrets"])}
             selected = families.select(arguments["name"], arguments["secrets"])
             if self._task.check_mode:

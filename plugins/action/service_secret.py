@@ -56,6 +56,7 @@ class ActionModule(ActionBase):
                 store.check_complete()
             if step == "list":
                 lines = service_secrets.listing(store, services, service)
+                result["document"] = {"secrets": service_secrets.described(store, services, service)}
             elif step == "recovery_key":
                 service_secrets.load_recovery_key(store, Path(arguments["file"]))
             elif step == "show":

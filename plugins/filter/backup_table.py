@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from typing import Any
 
 from ansible_collections.tandem.platform.plugins.plugin_utils.output import backups
@@ -35,22 +35,9 @@ _value:
 """
 
 
-def backup_table(status: Mapping[str, Any]) -> str:
-    """Return the table, or why there is none."""
-    tables = {"backups": backups.table, "copies": backups.copies_table}
-    lines = [
-        line
-        for name, table in tables.items()
-        for line in (table(status[name]) if name in status else [f"unknown: {status['errors'][name]}"])
-    ]
-    if "backup_copy" in status:
-        lines.append(backups.copy_in_short(status["backup_copy"]))
-    return "\n".join(lines)
-
-
 class FilterModule:
     """The filter, for Ansible."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return filters by name."""
-        return {"backup_table": backup_table}
+        return {"backup_table": backups.host_table}

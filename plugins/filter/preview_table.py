@@ -4,11 +4,10 @@
 
 from __future__ import annotations
 
-import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.output.columns import in_columns
+from ansible_collections.tandem.platform.plugins.plugin_utils.output.lists import preview_table
 
 DOCUMENTATION = r"""
 name: preview_table
@@ -34,21 +33,6 @@ _value:
   type: list
   elements: str
 """
-
-COLUMNS = ("branch", "service", "name", "expires", "by", "url")
-
-
-def preview_table(previews: Mapping[str, Any] | None) -> list[str]:
-    """Return a heading and one line per preview, in columns."""
-    active = previews["active"] if previews else []
-    if not active:
-        return ["There are no previews."]
-    rows = [tuple(column.upper() for column in COLUMNS)]
-    for preview in sorted(active, key=lambda one: one["expires"]):
-        end = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(preview["expires"]))
-        cells = {**preview, "expires": end}
-        rows.append(tuple(str(cells[column]) for column in COLUMNS))
-    return in_columns(rows)
 
 
 class FilterModule:

@@ -4,10 +4,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.output.columns import in_columns
+from ansible_collections.tandem.platform.plugins.plugin_utils.output.services import instance_table
 
 DOCUMENTATION = r"""
 name: service_table
@@ -34,23 +34,10 @@ _value:
   elements: str
 """
 
-COLUMNS = ("host", "instance", "state", "revision", "release", "since", "memory", "note")
-
-
-def service_table(instances: Mapping[str, Sequence[Mapping[str, Any]]]) -> list[str]:
-    """Return a heading and one line per instance, in columns."""
-    rows = [tuple(column.upper() for column in COLUMNS)]
-    for host, listed in instances.items():
-        for row in listed:
-            kind = ".timer" if row["instance"] is None else f"@{row['instance']}"
-            cells = {**row, "host": host, "instance": f"{row['service']}{kind}"}
-            rows.append(tuple(str(cells[column]) for column in COLUMNS))
-    return in_columns(rows)
-
 
 class FilterModule:
     """The filter, for Ansible."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return filters by name."""
-        return {"service_table": service_table}
+        return {"service_table": instance_table}

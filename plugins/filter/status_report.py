@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import asdict
 from datetime import UTC, datetime
 from typing import Any
 
@@ -44,7 +43,7 @@ report: "{{ {'app1': look.status} | tandem.platform.status_report(platform) }}"
 
 RETURN = r"""
 _value:
-  description: Lists C(lines) and C(problems).
+  description: The lists C(lines) and C(problems), and C(document), whose keys are in C(docs/status.md).
   type: dict
 """
 
@@ -57,6 +56,7 @@ def status_report(
 ) -> dict[str, Any]:
     """Return the report as plain data."""
     sites = {name: host["site"] for name, host in platform["hosts"].items()}
+    groups = {name: host["classes"] for name, host in platform["hosts"].items()}
     known = reports.Platform(
         platform["name"],
         sites,
@@ -64,8 +64,11 @@ def status_report(
         platform["guarantee"],
         bool(platform["rabbitmq"]["nodes"]),
         platform.get("network", {}),
+        groups,
+        has_outboxes=any(service["publishes"] for service in platform["services"].values()),
+        has_alerts="alertmanager" not in platform["idle_components"],
     )
-    return asdict(reports.report(found, away or {}, known, datetime.now(UTC)))
+    return vars(reports.report(found, away or {}, known, datetime.now(UTC)))
 
 
 class FilterModule:

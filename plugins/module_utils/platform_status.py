@@ -14,6 +14,7 @@ import time
 import urllib.request
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
@@ -158,6 +159,7 @@ def monitor(port: int) -> dict[str, Any]:
     return {
         "primary": leading.name if leading else None,
         "nodes": {node.name: node.describe() for node in nodes},
+        "members": [asdict(node) for node in nodes],
         "problems": postgres_cluster.problems(nodes, [node.name for node in nodes]),
         "marker": marker,
     }

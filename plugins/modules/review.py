@@ -55,4 +55,8 @@ record:
   description: The record after this run, for M(tandem.platform.deployment_record).
   type: dict
   returned: unless O(step) is C(doctor)
+document:
+  description: C(findings), each with C(level) and C(text), and C(unreachable), the hosts that were not examined.
+  type: dict
+  returned: if O(step) is C(doctor), also with problems
 """

@@ -61,4 +61,8 @@ lines:
   type: list
   elements: str
   returned: success
+document:
+  description: The families as data, in C(families) (docs/status.md).
+  type: dict
+  returned: without O(name)
 """

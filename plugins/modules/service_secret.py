@@ -65,4 +65,8 @@ secrets:
   type: list
   elements: str
   returned: success
+document:
+  description: The same as data, in C(secrets) (docs/status.md).
+  type: dict
+  returned: with C(list)
 """

@@ -46,6 +46,7 @@ instances:
   description:
     - One entry per instance, with service, instance, state, revision, release, since, memory, note. A timer has one
       entry, whose instance is null; its note has the next run and the last result.
+    - For programs, also running, started (in seconds since 1970) and memory_bytes.
   type: list
   elements: dict
   returned: always

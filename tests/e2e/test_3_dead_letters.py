@@ -1,5 +1,8 @@
 """A message that nobody can handle stays where an operator finds it, and blocks no other."""
 
+import json
+import subprocess
+import sys
 import time
 
 import pytest
@@ -7,7 +10,7 @@ import pytest
 from tests.support.cluster import primary, psql
 from tests.support.hosts import APP_HOSTS
 from tests.support.orderstate import queued
-from tests.support.playbook import playbook
+from tests.support.playbook import INVENTORY, ROOT, playbook
 
 pytestmark = pytest.mark.full
 
@@ -38,6 +41,10 @@ def test_dead_letters_are_shown_sent_again_and_dropped(lab):
     assert run.rc == 0, run.output[-3000:]
     assert message in run.output
     assert "Invalid JSON" in run.output, run.output[-3000:]
+    for words in (["list", "audit"], ["show", "audit", message]):
+        command = [sys.executable, "-m", "tandem_cli", "dead-letters", *words, "--json", f"-i{INVENTORY}"]
+        (letter,) = json.loads(subprocess.check_output(command, cwd=ROOT))["dead_letters"]
+        assert letter["id"] == message and ("body" in letter) == ("show" in words)
     run = act("requeue", f"id={message}")
     assert run.rc == 0, run.output[-3000:]
     wait_for(lab, 1)  # As wrong as before: it has come back.

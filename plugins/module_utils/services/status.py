@@ -16,6 +16,8 @@ from .managers import Managers
 
 RELEASE = re.compile(r"/releases/([0-9a-f]+)/")
 PAGE = 4096
+LOCAL_TIME = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d")
+NO_PROCESS = {"running": False, "since": "-", "started": None, "memory": "-", "memory_bytes": None}
 
 
 def rows(names: Sequence[str], managers: Managers) -> list[dict[str, Any]]:
@@ -39,8 +41,7 @@ def _timer_row(timer: timers.Timer, manifest: dict[str, Any]) -> dict[str, Any]:
         "state": f"{timer.active} ({'running' if timer.runs else timer.sub})",
         "revision": timer.revision or manifest["revision"],
         "release": manifest["release"],
-        "since": timer.started if timer.runs else "-",
-        "memory": _memory_text(timer.pid, timer.memory) if timer.runs else "-",
+        **(_process(timer.started, timer.pid, timer.memory) if timer.runs else NO_PROCESS),
         "note": _timer_note(timer, timers.last_result(timer.name)),
     }
 
@@ -67,8 +68,7 @@ def _row(instance: Instance, manifest: dict[str, Any]) -> dict[str, Any]:
         else f"{instance.active} ({instance.sub})",
         "revision": instance.revision or "-",
         "release": release_of(instance.service, instance.revision) or "-",
-        "since": instance.since if instance.running else "-",
-        "memory": _memory(instance),
+        **(_process(instance.since, instance.pid, instance.memory) if instance.running else NO_PROCESS),
         "note": _note(instance, manifest),
     }
 
@@ -100,13 +100,17 @@ def _note(instance: Instance, manifest: dict[str, Any]) -> str:
     return ", ".join(notes)
 
 
-def _memory(instance: Instance) -> str:
-    """Return memory in MiB; without memory accounting, the sum of its processes' resident memory."""
-    return _memory_text(instance.pid, instance.memory) if instance.running else "-"
-
-
-def _memory_text(pid: int, memory: int | None) -> str:
-    return f"{memory // 2**20} MiB" if memory is not None else f"~{resident(pid) // 2**20} MiB"
+def _process(since: str, pid: int, memory: int | None) -> dict[str, Any]:
+    """Return start and memory of a process; without memory accounting, the resident memory with its children."""
+    used = resident(pid) if memory is None else memory
+    start = LOCAL_TIME.search(since)
+    return {
+        "running": True,
+        "since": since,
+        "started": time.mktime(time.strptime(start[0], "%Y-%m-%d %H:%M:%S")) if start else None,
+        "memory": f"{'~' if memory is None else ''}{used // 2**20} MiB",
+        "memory_bytes": used,
+    }
 
 
 def resident(pid: int) -> int:

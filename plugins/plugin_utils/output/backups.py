@@ -8,11 +8,16 @@ from collections.abc import Iterator, Mapping
 from datetime import UTC, datetime
 from typing import Any
 
+from ...module_utils.times import iso
+from .progress import about
+
 HOUR = 3600
 # A daily backup, and some hours for those that take long or are tried again.
 OLD_HOURS = 30
 # Of the copy in the S3 store, which is made every five minutes.
 OLD_COPY_HOURS = 6
+# Of a status: the backups of the database, the other ones, and the copy of both in the S3 store.
+PARTS = ("backups", "copies", "backup_copy")
 UNITS = ("B", "kB", "MB", "GB", "TB")
 Repository = Mapping[str, Any]  # of the database on one host: now, running, backups, verified
 Copies = Mapping[str, Any]  # the others on one host: now, secrets, volumes by host
@@ -60,7 +65,7 @@ def problems(host: str, repository: Repository) -> Iterator[str]:
 def copy_problems(host: str, copies: Copies) -> Iterator[str]:
     """Return what is wrong with the other backups on a host."""
     if copies["secrets"] is None or not copies["secrets"]["current"]:
-        yield f"backups: {host} lacks the present secret store; run site.yml"
+        yield f"backups: {host} lacks the present secret store. Next: tandem deploy"
     for owner, state in copies["volumes"].items():
         what = f"volumes of {owner} on {host}"
         hours = (copies["now"] - state["stop"]) / HOUR
@@ -86,7 +91,7 @@ def copies_table(copies: Copies) -> list[str]:
     secrets = copies["secrets"]
     lines = ["secret store: none"]
     if secrets:
-        state = "the same as on the controller" if secrets["current"] else "OUTDATED: run site.yml"
+        state = "the same as on the controller" if secrets["current"] else "OUTDATED: run tandem deploy"
         ago = (copies["now"] - secrets["stop"]) / HOUR
         lines = [f"secret store: {size(secrets['stored'])}, changed {ago:.1f} h ago, {state}"]
     for owner, state in copies["volumes"].items():
@@ -138,3 +143,96 @@ def store_problems(host: str, state: Mapping[str, Any]) -> Iterator[str]:
         yield f"backups: the check of the copy of {host} failed: {state['verified']['problem']}"
     if state.get("versions") is False:
         yield f"backups: the bucket {state['bucket']} keeps no versions (docs/backups.md#copy-in-an-s3-store)"
+
+
+def host_table(status: Mapping[str, Any]) -> str:
+    """Return all backups of a host, or why they are not known."""
+    tables = {"backups": table, "copies": copies_table}
+    lines = [
+        line
+        for name, make in tables.items()
+        for line in (make(status[name]) if name in status else [f"unknown: {status['errors'][name]}"])
+    ]
+    if "backup_copy" in status:
+        lines.append(copy_in_short(status["backup_copy"]))
+    return "\n".join(lines)
+
+
+def hosts_text(found: Mapping[str, Any]) -> str:
+    """Return the tables of `tandem backups`. `found`: `hosts`, with the module's results by host, and `unreachable`."""
+    tables = [
+        about(host, host_table(one["status"])) for host, one in found["hosts"].items() if "status" in one
+    ]
+    return "\n".join(tables) or "No host with backups answers."
+
+
+def document(found: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the document of `tandem backups`."""
+    statuses = {host: one["status"] for host, one in found["hosts"].items() if "status" in one}
+    return {"backups": by_host(statuses), "unreachable": list(found["unreachable"])}
+
+
+def by_host(statuses: Mapping[str, Mapping[str, Any]]) -> list[dict[str, Any]]:
+    """Return a document for each host that keeps backups. What is not known is None, with its reason in `errors`."""
+    documents = []
+    for host, status in statuses.items():
+        errors = [status["errors"][part] for part in PARTS if part in status.get("errors", {})]
+        repository, copies, copy = (status.get(part) for part in PARTS)
+        if errors or repository or copies or copy:
+            documents.append(
+                {
+                    "host": host,
+                    "database": _database(repository) if repository else None,
+                    "secret_store": _secret_store(copies["secrets"])
+                    if copies and copies["secrets"]
+                    else None,
+                    "volumes": [_volumes(*item) for item in copies["volumes"].items()] if copies else None,
+                    "copy": _copy(copy) if copy else None,
+                    "errors": errors,
+                }
+            )
+    return documents
+
+
+def _database(repository: Repository) -> dict[str, Any]:
+    listed = [
+        {
+            "name": item["label"],
+            "type": item["type"],
+            "time": iso(item["stop"]),
+            "database_bytes": item["size"],
+            "stored_bytes": item["stored"],
+            "damaged": bool(item.get("damaged")),
+        }
+        for item in reversed(repository["backups"])
+    ]
+    return {"backups": listed, "running": repository["running"], "verification": _verification(repository)}
+
+
+def _secret_store(secrets: Mapping[str, Any]) -> dict[str, Any]:
+    return {"time": iso(secrets["stop"]), "stored_bytes": secrets["stored"], "current": secrets["current"]}
+
+
+def _volumes(owner: str, state: Mapping[str, Any]) -> dict[str, Any]:
+    return {
+        "host": owner,
+        "count": state["count"],
+        "time": iso(state["stop"]) if state["count"] else None,
+        "stored_bytes": state.get("stored"),
+        "verification": _verification(state),
+    }
+
+
+def _copy(state: Mapping[str, Any]) -> dict[str, Any]:
+    return {
+        "bucket": state["bucket"],
+        "time": iso(state.get("copied")),
+        "stored_bytes": state.get("size"),
+        "verification": _verification(state),
+    }
+
+
+def _verification(state: Mapping[str, Any]) -> dict[str, Any] | None:
+    if not (verified := state.get("verified")):
+        return None
+    return {"time": iso(verified.get("at")), "ok": verified["ok"], "problem": verified.get("problem") or None}

@@ -9,7 +9,7 @@ from typing import Any
 
 from ...module_utils.redis_status import State, is_synced
 from ..model.catalog.redis_instances import backup_folder
-from ..model.problems import did_you_mean, listing
+from ..problems import did_you_mean, listing
 
 ALMOST_FULL = 0.8  # as in the alert RedisMemoryAlmostFull
 REPLACES = "All keys in the Redis of {service} are replaced, on {host}. Its clients are disconnected for some seconds."
@@ -33,17 +33,25 @@ def primary_of(copies: Mapping[str, State]) -> str:
     return next((host for host, state in copies.items() if state["role"] == "primary"), "")
 
 
+def document(name: str, copies: Mapping[str, State]) -> dict[str, Any]:
+    """Return an instance for the document of `tandem status`. Only replicas that are in sync count."""
+    primary = primary_of(copies)
+    return {
+        "service": name,
+        "primary": primary or None,
+        "replicas": [host for host, one in copies.items() if primary not in ("", host) and is_synced(one)],
+        **{key: copies[primary][key] if primary else None for key in ("used_bytes", "max_bytes")},
+    }
+
+
 def in_short(name: str, copies: Mapping[str, State]) -> str:
     """Return the line of an instance in `tandem status`."""
-    if not (primary := primary_of(copies)):
+    found = document(name, copies)
+    if not found["primary"]:
         return f"{name}: NO PRIMARY"
-    state = copies[primary]
-    replica = "".join(
-        f", replica {host}" for host, one in copies.items() if host != primary and is_synced(one)
-    )
-    return (
-        f"{name}: primary {primary}{replica}; {state['used_bytes'] >> 20} of {state['max_bytes'] >> 20} MiB"
-    )
+    replicas = "".join(f", replica {host}" for host in found["replicas"])
+    memory = f"{found['used_bytes'] >> 20} of {found['max_bytes'] >> 20} MiB"
+    return f"{name}: primary {found['primary']}{replicas}; {memory}"
 
 
 def problems(name: str, copies: Mapping[str, State]) -> Iterator[str]:

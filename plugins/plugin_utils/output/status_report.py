@@ -1,15 +1,19 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""The status of the platform as text, and its problems. Pure functions of what the module platform_status found."""
+"""The status of the platform as text and as a document, and its problems.
+
+Pure functions of what the module platform_status found.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Any
 
-from . import backups, connections, redis
+from ...module_utils.times import iso
+from . import backups, connections, database, redis
 
 CERTIFICATE_DAYS = 21
 """Certificates are renewed earlier (30 days), so one that ends sooner has been forgotten."""
@@ -17,15 +21,18 @@ OUTBOX_SECONDS = 60.0
 SECONDS_PER_DAY = 86400
 PACKAGE_LISTS_DAYS = 7
 """apt fetches its lists every day."""
+COUNTS = ("wanted", "running", "drained", "outdated")
+DEPLOY = "Next: tandem deploy"
 Status = Mapping[str, Any]
 
 
 @dataclass
 class Report:
-    """The lines to show, and the problems among them; without one the platform is well."""
+    """The lines to show, the problems among them, and all of it as a document. Without problems, all is well."""
 
     lines: list[str] = field(default_factory=list)
     problems: list[str] = field(default_factory=list)
+    document: dict[str, Any] = field(default_factory=dict)
 
     def say(self, what: str, text: str) -> None:
         """Add a line under a heading."""
@@ -37,7 +44,7 @@ class Platform:
     """What the inventory says.
 
     `sites`: by host. `always_firing`: alerts that fire when all is well. `has_broker`: whether RabbitMQ was deployed.
-    `network`: the view of this name.
+    `network`: the view of this name. `groups`: by host. `has_outboxes`: whether a service publishes events.
     """
 
     name: str
@@ -46,19 +53,19 @@ class Platform:
     guarantee: str = ""
     has_broker: bool = True
     network: Mapping[str, Any] = field(default_factory=dict)
+    groups: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    has_outboxes: bool = True
+    has_alerts: bool = True
 
 
 def report(found: Mapping[str, Status], away: Mapping[str, str], platform: Platform, now: datetime) -> Report:
     """Return the report. `found` by host that answers, `away` the reasons of those that don't."""
     made = Report()
-    _hosts(made, found, away)
+    _hosts(made, found, away, platform)
     _database(made, found)
-    _outboxes(made, found)
-    if platform.has_broker:
-        _broker(made, found)
-    for number, (name, copies) in enumerate(redis.by_instance(dict(_told(found, "redis"))).items()):
-        made.say("" if number else "redis", redis.in_short(name, copies))
-        made.problems += redis.problems(name, copies)
+    _outboxes(made, found, platform.has_outboxes)
+    _broker(made, found, platform.has_broker)
+    _redis(made, found)
     _services(made, found, platform.sites)
     _certificates(made, found, now)
     _backups(made, found)
@@ -73,7 +80,7 @@ def report(found: Mapping[str, Status], away: Mapping[str, str], platform: Platf
     _units(made, found)
     _updates(made, found)
     _connections(made, found, platform.network)
-    _alerts(made, found, platform.always_firing)
+    _alerts(made, found, platform)
     _errors(made, found)
     state = "is well" if not made.problems else f"has {_count(len(made.problems), 'problem')}"
     return Report(
@@ -85,6 +92,13 @@ def report(found: Mapping[str, Status], away: Mapping[str, str], platform: Platf
             *(["", "Problems:", *(f"- {problem}" for problem in made.problems)] if made.problems else []),
         ],
         made.problems,
+        {
+            "name": platform.name,
+            "time": iso(now.timestamp()),
+            "problems": made.problems,
+            **made.document,
+            "backups": backups.by_host(found),
+        },
     )
 
 
@@ -97,66 +111,113 @@ def _told(found: Mapping[str, Status], part: str) -> Iterator[tuple[str, Any]]:
     return ((host, status[part]) for host, status in found.items() if status.get(part) is not None)
 
 
-def _hosts(made: Report, found: Mapping[str, Status], away: Mapping[str, str]) -> None:
+def _hosts(made: Report, found: Mapping[str, Status], away: Mapping[str, str], platform: Platform) -> None:
     made.say("hosts", f"{len(found)} of {len(found) + len(away)} answer")
     made.problems += [f"{host} does not answer: {reason}" for host, reason in away.items()]
+    made.document["hosts"] = [
+        {
+            "name": host,
+            "site": site,
+            "groups": list(platform.groups.get(host, ())),
+            "answers": host in found,
+            "reason": away.get(host),
+        }
+        for host, site in platform.sites.items()
+        if host in found or host in away
+    ]
 
 
 def _database(made: Report, found: Mapping[str, Status]) -> None:
     told = next((status for _, status in _told(found, "monitor")), None)
+    made.document["database"] = {
+        "available": told is not None,
+        "primary": told["primary"] if told else None,
+        "nodes": database.nodes(told) if told else [],
+    }
     if told is None:
         made.say("database", "the failover monitor is not available")
-        made.problems.append("the primary database is not known: the failover monitor is not available")
+        made.problems.append(
+            "the primary database is not known: the failover monitor is not available. "
+            "Next: start its host; if that is lost, tandem db replace-monitor HOST"
+        )
         return
-    made.say("database", f"primary {told['primary'] or 'NONE'}; {'; '.join(told['nodes'].values())}")
-    made.problems += [f"database: {problem}" for problem in told["problems"]]
+    made.say("database", database.in_short(told))
+    made.problems += [f"database: {problem}" for problem in database.problems(told)]
     if told["marker"]:
         since = told["marker"]["seconds"]
-        made.say("", f"the stall guard's marker: {told['marker']['standby']} may not lead, for {since:.0f} s")
+        made.say("", f"for {since:.0f} s, writes have not waited for {told['marker']['standby']}")
         made.problems.append(f"database: it runs on one copy for {since:.0f} s (docs/stall-guard.md)")
 
 
-def _outboxes(made: Report, found: Mapping[str, Status]) -> None:
+def _outboxes(made: Report, found: Mapping[str, Status], expected: bool) -> None:
     all_of = {name: state for _, told in _told(found, "outboxes") for name, state in told.items()}
+    made.document["outboxes"] = [
+        {"service": name, "events": int(state["rows"]), "oldest_seconds": state["seconds"]}
+        for name, state in all_of.items()
+    ]
     if not all_of:
-        made.say("outboxes", "not known")
+        if expected and not dict(_told(found, "outboxes")):
+            made.say("outboxes", "not known")
         return
     name, oldest = max(all_of.items(), key=lambda item: item[1]["seconds"])
     rows = int(sum(state["rows"] for state in all_of.values()))
     text = f"the oldest event waits {oldest['seconds']:.1f} s ({name}), {rows} in all" if rows else "empty"
     made.say("outboxes", text)
     made.problems += [
-        f"outbox of {service}: {_count(int(state['rows']), 'event')}, the oldest since {state['seconds']:.0f} s"
+        f"outbox of {service}: {_count(int(state['rows']), 'event')}, the oldest since {state['seconds']:.0f} s. "
+        "Next: tandem ps, to see whether its relay runs"
         for service, state in all_of.items()
         if state["seconds"] > OUTBOX_SECONDS
     ]
 
 
-def _broker(made: Report, found: Mapping[str, Status]) -> None:
+def _broker(made: Report, found: Mapping[str, Status], expected: bool) -> None:
+    made.document["broker"] = None
+    if not expected:
+        return
     told = [status for _, status in _told(found, "broker")]
+    # Nodes may see different clusters during a cut: the largest one is where messages flow.
+    best = max(told, key=lambda status: len(status["running"]), default={"members": [], "running": []})
+    running, members = len(best["running"]), len(best["members"])
+    quorum = 2 * running > members
+    nodes = [{"name": node, "running": node in best["running"]} for node in best["members"]]
+    made.document["broker"] = {"available": bool(told), "quorum": quorum, "nodes": nodes}
     if not told:
         made.say("broker", "no node is available")
-        made.problems.append("broker: no node is available")
+        made.problems.append("broker: no node is available (docs/runbooks/RabbitmqNoMajority.md)")
         return
-    # Nodes may see different clusters during a cut: the largest one is where messages flow.
-    best = max(told, key=lambda status: len(status["running"]))
-    running, members = len(best["running"]), len(best["members"])
-    quorum = "with a quorum" if 2 * running > members else "WITHOUT A QUORUM"
-    made.say("broker", f"{running} of {_count(members, 'node')} run, {quorum}")
+    state = "with a quorum" if quorum else "WITHOUT A QUORUM"
+    made.say("broker", f"{running} of {_count(members, 'node')} run, {state}")
     made.problems += [
-        f"broker: {node} does not run" for node in best["members"] if node not in best["running"]
+        f"broker: {node['name']} does not run (docs/runbooks/RabbitmqNodeDown.md)"
+        for node in nodes
+        if not node["running"]
     ]
+
+
+def _redis(made: Report, found: Mapping[str, Status]) -> None:
+    instances = redis.by_instance(dict(_told(found, "redis")))
+    made.document["redis"] = [redis.document(name, copies) for name, copies in instances.items()]
+    for number, (name, copies) in enumerate(instances.items()):
+        made.say("" if number else "redis", redis.in_short(name, copies))
+        made.problems += redis.problems(name, copies)
 
 
 def _services(made: Report, found: Mapping[str, Status], sites: Mapping[str, str]) -> None:
     columns = list(dict.fromkeys(sites[host] for host, told in _told(found, "services") if told))
     rows: dict[str, dict[str, list[int]]] = {}
+    hosts: dict[str, list[dict[str, Any]]] = {}
     for host, told in _told(found, "services"):
         for service, state in told.items():
             cell = rows.setdefault(service, {}).setdefault(sites[host], [0, 0])
             cell[0] += state["running"]
             cell[1] += state["wanted"]
+            hosts.setdefault(service, []).append({"host": host, **{key: state[key] for key in COUNTS}})
             made.problems += _service_problems(service, host, state)
+    made.document["services"] = [
+        {"name": name, **{key: sum(one[key] for one in hosts[name]) for key in COUNTS}, "hosts": hosts[name]}
+        for name in sorted(hosts)
+    ]
     if not rows:
         made.say("services", "none run")
         return
@@ -170,14 +231,20 @@ def _services(made: Report, found: Mapping[str, Status], sites: Mapping[str, str
 
 def _service_problems(service: str, host: str, state: Mapping[str, int]) -> Iterator[str]:
     if state["running"] < state["wanted"]:
-        yield f"{service} on {host}: {state['running']} of {_count(state['wanted'], 'instance')} run"
+        wanted = _count(state["wanted"], "instance")
+        yield f"{service} on {host}: {state['running']} of {wanted} run. Next: tandem logs {service}"
     if state["drained"]:
-        yield f"{service} on {host}: {_count(state['drained'], 'instance')} drained"
+        yield f"{service} on {host}: {_count(state['drained'], 'instance')} drained. Next: tandem restart {service}"
     if state["outdated"]:
-        yield f"{service} on {host}: {_count(state['outdated'], 'instance')} out of date until the next deployment"
+        yield f"{service} on {host}: {_count(state['outdated'], 'instance')} out of date. {DEPLOY}"
 
 
 def _certificates(made: Report, found: Mapping[str, Status], now: datetime) -> None:
+    made.document["certificates"] = [
+        {"name": name, "host": host, "expires": iso(datetime.fromisoformat(text).timestamp())}
+        for host, told in _told(found, "certificates")
+        for name, text in told.items()
+    ]
     ends = [
         ((datetime.fromisoformat(text).astimezone(UTC) - now).total_seconds() / SECONDS_PER_DAY, name, host)
         for host, told in _told(found, "certificates")
@@ -189,9 +256,7 @@ def _certificates(made: Report, found: Mapping[str, Status], now: datetime) -> N
     days, name, host = min(ends)
     made.say("certificates", f"the first of {len(ends)} ends in {days:.0f} days ({name} of {host})")
     made.problems += [
-        f"certificate {name} of {host} ends in {days:.0f} days"
-        if days > 0
-        else f"certificate {name} of {host} has ended"
+        f"certificate {name} of {host} {f'ends in {days:.0f} days' if days > 0 else 'has ended'}. {DEPLOY}"
         for days, name, host in sorted(ends)
         if days < CERTIFICATE_DAYS
     ]
@@ -212,7 +277,7 @@ def _log_stores(made: Report, found: Mapping[str, Status]) -> None:
     """Say where VictoriaLogs is missing. This is no problem: the hosts keep their logs, and nothing depends on it."""
     missing = [host for host, installed in _told(found, "log_store") if not installed]
     if missing:
-        fix = "a deployment installs it, or says what it needs (docs/logs.md#installation)"
+        fix = "`tandem deploy` installs it, or says what it needs (docs/logs.md#installation)"
         made.say("logs", f"VictoriaLogs is not installed on {', '.join(missing)}; {fix}")
 
 
@@ -220,7 +285,13 @@ def _units(made: Report, found: Mapping[str, Status]) -> None:
     told = list(_told(found, "failed_units"))
     failed = [f"{unit} on {host}" for host, units in told for unit in units]
     made.say("failed units", ", ".join(failed) or ("none" if told else "not known"))
-    made.problems += [f"unit {unit} has failed" for unit in failed]
+    made.document["failed_units"] = [{"unit": unit, "host": host} for host, units in told for unit in units]
+    services = {name for _, deployed in _told(found, "services") for name in deployed}
+    for host, units in told:
+        for unit in units:
+            service = unit.partition("@")[0].removesuffix(".service")
+            step = f"tandem logs {service}" if service in services else f"journalctl -u {unit} on {host}"
+            made.problems.append(f"unit {unit} on {host} has failed. Next: {step}")
     made.problems += [
         f"{host} has not finished booting" for host, booting in _told(found, "booting") if booting
     ]
@@ -230,6 +301,9 @@ def _updates(made: Report, found: Mapping[str, Status]) -> None:
     """List missing security updates. They are no problem until the alert SecurityUpdatesMissing fires."""
     told = dict(_told(found, "security_updates"))
     missing = [f"{host} ({updates['missing']})" for host, updates in told.items() if updates["missing"]]
+    made.document["security_updates"] = [
+        {"host": host, "missing": one["missing"]} for host, one in told.items()
+    ]
     old = [host for host, updates in told.items() if updates["age"] > PACKAGE_LISTS_DAYS * SECONDS_PER_DAY]
     if missing:
         made.say("updates", f"security updates for {', '.join(missing)}; `tandem updates` installs them")
@@ -247,14 +321,19 @@ def _connections(made: Report, found: Mapping[str, Status], network: Mapping[str
             made.say("", line)
 
 
-def _alerts(made: Report, found: Mapping[str, Status], always: Iterable[str]) -> None:
+def _alerts(made: Report, found: Mapping[str, Status], platform: Platform) -> None:
     told = [alerts for _, alerts in _told(found, "alerts")]
-    if not told:
-        made.say("alerts", "no Alertmanager is available")
+    made.document["alerts"] = None
+    if not (told or platform.has_alerts):
         return
     unique = {(alert["severity"], alert["name"], alert["summary"]) for alerts in told for alert in alerts}
-    firing = sorted(alert for alert in unique if alert[1] not in always)
-    made.say("alerts", "none fire" if not firing else f"{_count(len(firing), 'alert')}")
+    firing = sorted(alert for alert in unique if alert[1] not in platform.always_firing)
+    made.document["alerts"] = {
+        "available": bool(told),
+        "firing": [{"name": name, "severity": severity, "summary": text} for severity, name, text in firing],
+    }
+    state = _count(len(firing), "alert") if firing else "none fire"
+    made.say("alerts", state if told else "no Alertmanager is available")
     made.problems += [f"alert {name} ({severity}): {summary}" for severity, name, summary in firing]
 
 

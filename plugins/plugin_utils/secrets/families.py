@@ -9,8 +9,9 @@ import re
 import time
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
+from typing import Any
 
-from ..model.problems import did_you_mean, listing
+from ..problems import did_you_mean, listing
 from . import authority, rotation, signing_keys
 from .store import SecretError, Store
 
@@ -135,16 +136,29 @@ STATES = {
 }
 
 
-def overview(store: Store, known: Iterable[Secret]) -> list[str]:
-    """Return a line for each family: its name, age and state, and what happens when it is changed."""
+def described(store: Store, known: Iterable[Secret]) -> list[dict[str, Any]]:
+    """Return for each family its name, age and phases, and what happens when it is changed."""
     known = [*known, NOT_STORED]
-    changed, lines = dates(store), []
+    changed, found = dates(store), []
     for family in FAMILIES:
         mine = [secret["name"] for secret in known if family.has(secret)]
         if mine:
             oldest = min(changed.get(name, changed[""]) for name in mine)
-            age = f"{(time.time() - oldest) / DAY:.0f} days old"
-            phases = {rotation.phase(store, name) for name in mine} - {""}
-            states = "".join(STATES[phase] for phase in sorted(phases))
-            lines.append(f"{family.name}: {age}{states}. {family.effect[0].upper()}{family.effect[1:]}")
+            found.append(
+                {
+                    "name": family.name,
+                    "age_days": round((time.time() - oldest) / DAY),
+                    "phases": sorted({rotation.phase(store, name) for name in mine} - {""}),
+                    "effect": f"{family.effect[0].upper()}{family.effect[1:]}",
+                }
+            )
+    return found
+
+
+def overview(store: Store, known: Iterable[Secret]) -> list[str]:
+    """Return a line for each family."""
+    lines = []
+    for family in described(store, known):
+        states = "".join(STATES[phase] for phase in family["phases"])
+        lines.append(f"{family['name']}: {family['age_days']} days old{states}. {family['effect']}")
     return lines

@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Mapping
+from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from ..model.problems import did_you_mean
+from ...module_utils.times import iso
+from ..problems import did_you_mean
 from . import identity
 from .private_files import files_of, write_private
 from .store import PROVIDED, SecretError, Store
@@ -89,23 +90,38 @@ def load_recovery_key(store: Store, file: Path) -> None:
     write_private(file, key.encode())
 
 
-def listing(store: Store, services: Services, selected: str = "") -> list[str]:
-    """Return a line for each secret of all services, or of one, without values. Raises `SecretError`."""
+def described(store: Store, services: Services, selected: str = "") -> list[dict[str, Any]]:
+    """Return the state of each secret of all services, or of one, without values. Raises `SecretError`."""
     if selected:
         services = {selected: _entry(services, selected)}
-    lines = []
+    found = []
     for service, entry in services.items():
         for secret in entry["secrets"]:
-            lines.append(f"{service}/{secret['name']}: {_state(store, services, service, secret)}")
+            changed = None if secret["public_of"] else store.changed_at(_path(service, entry, secret["name"]))
+            absent = "missing" if secret["kind"] == PROVIDED else "pending"
+            found.append(
+                {
+                    "service": service,
+                    "name": secret["name"],
+                    "state": "public_key" if secret["public_of"] else absent if changed is None else "set",
+                    "changed": iso(changed),
+                    "public_key_of": secret["public_of"] or None,
+                }
+            )
+    return found
+
+
+def listing(store: Store, services: Services, selected: str = "") -> list[str]:
+    """Return a line for each secret of all services, or of one, without values. Raises `SecretError`."""
+    lines = [f"{one['service']}/{one['name']}: {_state(one)}" for one in described(store, services, selected)]
     return lines or [f"{selected or 'The catalog'} has no secrets."]
 
 
-def _state(store: Store, services: Services, service: str, secret: Mapping[str, Any]) -> str:
-    if secret["public_of"]:
-        return f"public key of {secret['public_of']}"
-    changed = store.changed_at(_path(service, services[service], secret["name"]))
-    if changed is None and secret["kind"] == PROVIDED:
-        return f"missing. Next: tandem secrets set {service} {secret['name']}"
-    if changed is None:
-        return "the next deployment generates it, unless you set it before"
-    return f"changed {time.strftime('%Y-%m-%d %H:%M UTC', time.gmtime(changed))}"
+def _state(secret: Mapping[str, Any]) -> str:
+    if secret["changed"]:
+        return f"changed {datetime.fromisoformat(secret['changed']):%Y-%m-%d %H:%M} UTC"
+    return {
+        "public_key": f"public key of {secret['public_key_of']}",
+        "missing": f"missing. Next: tandem secrets set {secret['service']} {secret['name']}",
+        "pending": "the next deployment generates it, unless you set it before",
+    }[secret["state"]]

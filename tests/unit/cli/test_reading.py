@@ -113,6 +113,29 @@ def test_the_result_is_that_of_the_playbook(platform, tmp_path):
     assert quick.stderr.startswith(slow.stderr)
 
 
+@pytest.mark.parametrize(
+    ("words", "code", "key"),
+    [
+        ("status", 2, "hosts"),
+        ("backups", 0, "backups"),
+        ("doctor", 2, "findings"),
+        ("secrets list", 0, "secrets"),
+    ],
+)
+def test_the_standard_output_is_one_document(platform, words, code, key):
+    done = platform("tandem_cli", *words.split(), "--json")
+    assert done.returncode == code, done.stderr
+    assert isinstance(json.loads(done.stdout)[key], list)
+    assert "Notices:\n- " in done.stderr and "FLAG" in done.stderr
+    assert ("Excluded from this run: spb1" in done.stderr) == (key != "secrets")
+
+
+def test_a_time_that_is_none_is_refused(platform):
+    done = platform("tandem_cli", "logs", "--since", "{{ 6 * 7 }}", "--json")
+    assert (done.returncode, done.stdout) == (2, "")
+    assert "'{{ 6 * 7 }}' is not a time. Next: write it as 30m" in done.stderr
+
+
 @pytest.fixture
 def journal(tmp_path):
     """Return the entries that the hosts' journal has received from a program."""
@@ -140,7 +163,7 @@ def test_reading_logs_leaves_an_entry_without_a_further_connection(platform, jou
     assert entry.pop("by") and entry.pop("seconds") >= 0
     assert entry == {
         "address": "127.0.0.1",
-        "command": "logs service=one lines=50 follow=0",
+        "command": "logs service=one follow=0",
         "result": "ok",
     }
     assert (tmp_path / "platform" / "log").read_text().count("Accepted publickey") == 1

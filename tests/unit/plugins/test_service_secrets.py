@@ -2,6 +2,7 @@
 
 import pytest
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.service_secrets import (
+    described,
     listing,
     load,
     save,
@@ -87,3 +88,11 @@ def test_the_owner_provides_a_secret_of_the_platform(store):
     store.put(name, VALUE)
     store.ensure(name, "provided")
     assert store.get(name) == VALUE
+
+
+def test_the_document_has_states_and_no_values(store):
+    store.put("services/weather/api_key", VALUE)
+    services = {**SERVICES, "mail": {"part_of": None, "secrets": [secret("key", kind="provided")]}}
+    found = described(store, services)
+    assert [one["state"] for one in found] == ["set", "pending", "set", "public_key", "missing"]
+    assert found[0]["changed"].endswith("Z") and "second line" not in str(found)

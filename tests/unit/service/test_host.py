@@ -7,7 +7,6 @@ import stat
 import pytest
 from ansible_collections.tandem.platform.plugins.module_utils.services import cleanup as service_cleanup
 from ansible_collections.tandem.platform.plugins.module_utils.services import host as service_host
-from ansible_collections.tandem.platform.plugins.module_utils.services import logs as service_logs
 from ansible_collections.tandem.platform.plugins.module_utils.services import migrations as service_migrations
 from ansible_collections.tandem.platform.plugins.module_utils.services import releases as service_releases
 from ansible_collections.tandem.platform.plugins.module_utils.services import status as service_status
@@ -344,6 +343,7 @@ def test_rows_tell_what_runs(host):
     host.run("users@1", "bbb", 11, MemoryCurrent=str(5 * 2**20), NRestarts="1")
     (first,) = service_status.rows(["users"], host.managers)
     assert (first["revision"], first["release"], first["memory"]) == ("bbb", "a2", "5 MiB")
+    assert (first["running"], first["memory_bytes"] >> 20) == (True, 5)
     assert first["note"] == "out of date, deployed is aaa, started again 1 times"
 
 
@@ -352,24 +352,6 @@ def test_a_host_that_waits_shows_who_runs_it(host):
     host.run("beat@1", "aaa", 11, StatusText="waiting: it runs on spb-app1")
     (row,) = service_status.rows(["beat"], host.managers)
     assert (row["state"], row["note"]) == ("active (running)", "waiting: it runs on spb-app1")
-
-
-def test_log_lines_are_of_the_services_own_journal(host):
-    lines, end = service_logs.read("users", 7)
-    assert "--lines=7 --namespace=+users --unit=users@* --unit=users-migrate --unit=users.service" in lines[0]
-    assert (len(lines), end) == (1, "s=1;i=2")
-
-
-def test_log_lines_go_on_where_they_ended(host):
-    (line,), _ = service_logs.read("users", 7, after="s=1;i=2")
-    assert "--after-cursor=s=1;i=2" in line
-    assert "--lines" not in line
-
-
-def test_an_unreadable_journal_is_an_error(host):
-    (host.folder / "bin/journalctl").write_text("#!/bin/sh\necho 'no such namespace' >&2\nexit 1\n")
-    with pytest.raises(service_logs.LogError, match="no such namespace"):
-        service_logs.read("users", 7)
 
 
 @pytest.fixture

@@ -2,7 +2,7 @@
 
 from ansible_collections.tandem.platform.plugins.filter.service_duties import service_duties
 from ansible_collections.tandem.platform.plugins.filter.service_family import service_family
-from ansible_collections.tandem.platform.plugins.filter.service_table import service_table
+from ansible_collections.tandem.platform.plugins.plugin_utils.output.services import instance_table
 
 VIEWS = {
     "app1": {"services": [{"name": "users"}, {"name": "orders"}]},
@@ -27,7 +27,7 @@ def test_services_that_no_other_host_runs():
 
 def test_table():
     row = {"service": "users", "instance": 1, "state": "active", "revision": "abc", "release": "def"}
-    lines = service_table({"app1": [{**row, "since": "now", "memory": "5 MiB", "note": ""}], "app2": []})
+    lines = instance_table({"app1": [{**row, "since": "now", "memory": "5 MiB", "note": ""}], "app2": []})
     assert lines[0].split() == ["HOST", "INSTANCE", "STATE", "REVISION", "RELEASE", "SINCE", "MEMORY", "NOTE"]
     assert lines[1] == "app1  users@1   active  abc       def      now    5 MiB"
 

@@ -1,10 +1,13 @@
 """The screen, and what counts as a problem."""
 
 import copy
+import json
+from dataclasses import asdict, replace
 from datetime import UTC, datetime
 
 import pytest
 from ansible_collections.tandem.platform.plugins.filter.status_report import FilterModule
+from ansible_collections.tandem.platform.plugins.module_utils.postgres import cluster
 from ansible_collections.tandem.platform.plugins.plugin_utils.output import status_report
 
 NOW = datetime(2030, 1, 1, tzinfo=UTC)
@@ -23,6 +26,24 @@ def quiet(**more):
     return {"services": {}, "certificates": {}, "failed_units": [], "errors": {}, **more}
 
 
+def monitor(primary=None, standby=None):
+    """Return what the module finds out of a primary and a standby with these differences."""
+    first = cluster.Node(1, "msk-data1", "a", 5432, "primary", "primary", 1, 50, True, 0.5)
+    second = replace(first, id=2, name="spb-data1", reported="secondary", goal="secondary")
+    nodes = [replace(second, **standby or {}), replace(first, **primary or {})]
+    leading = cluster.leader(nodes)
+    return {
+        "primary": leading and leading.name,
+        "members": [asdict(node) for node in nodes],
+        "problems": cluster.problems(nodes, [node.name for node in nodes]),
+        "marker": None,
+    }
+
+
+def at(state):
+    return {"reported": state, "goal": state}
+
+
 WELL = {
     "msk-app1": quiet(
         services={"orders": service(), "users": service(1, 1)},
@@ -38,12 +59,7 @@ WELL = {
         broker={"members": ["a", "b", "c"], "running": ["a", "b", "c"]},
     ),
     "wit1": quiet(
-        monitor={
-            "primary": "msk-data1",
-            "nodes": {"msk-data1": "msk-data1 is primary", "spb-data1": "spb-data1 is secondary"},
-            "problems": [],
-            "marker": None,
-        },
+        monitor=monitor(),
         backups={
             "now": 1_000_000,
             "running": False,
@@ -85,7 +101,7 @@ def test_a_platform_that_is_well(found):
 shop is well (2030-01-01 00:00:00 UTC)
 
 hosts         4 of 4 answer
-database      primary msk-data1; msk-data1 is primary; spb-data1 is secondary
+database      primary msk-data1; standby spb-data1 is in sync
 outboxes      the oldest event waits 0.4 s (orders), 3 in all
 broker        3 of 3 nodes run, with a quorum
 services                  msk      spb
@@ -170,7 +186,7 @@ COPY = {
         ),
         (
             change(("wit1", "copies", "secrets", "current"), False),
-            "backups: wit1 lacks the present secret store; run site.yml",
+            "backups: wit1 lacks the present secret store. Next: tandem deploy",
         ),
         (
             change(("wit1", "copies", "volumes", "msk-app1", "count"), 0),
@@ -186,25 +202,32 @@ COPY = {
         ),
         (
             change(("msk-app1", "services", "orders"), service(1)),
-            "orders on msk-app1: 1 of 2 instances run",
+            "orders on msk-app1: 1 of 2 instances run. Next: tandem logs orders",
         ),
         (
             change(("msk-app1", "services", "users"), service(1, 1, 1)),
-            "users on msk-app1: 1 instance drained",
+            "users on msk-app1: 1 instance drained. Next: tandem restart users",
         ),
         (
             change(("msk-app1", "services", "users"), service(1, 1, 0, 1)),
-            "users on msk-app1: 1 instance out of date until the next deployment",
+            "users on msk-app1: 1 instance out of date. Next: tandem deploy",
         ),
         (
             change(("msk-app1", "certificates", "haproxy"), "2030-01-11 00:00:00Z"),
-            "certificate haproxy of msk-app1 ends in 10 days",
+            "certificate haproxy of msk-app1 ends in 10 days. Next: tandem deploy",
         ),
         (
             change(("msk-app1", "certificates", "haproxy"), "2029-12-31 00:00:00Z"),
-            "certificate haproxy of msk-app1 has ended",
+            "certificate haproxy of msk-app1 has ended. Next: tandem deploy",
         ),
-        (change(("msk-app1", "failed_units"), ["x.service"]), "unit x.service on msk-app1 has failed"),
+        (
+            change(("msk-app1", "failed_units"), ["x.service"]),
+            "unit x.service on msk-app1 has failed. Next: journalctl -u x.service on msk-app1",
+        ),
+        (
+            change(("msk-app1", "failed_units"), ["users@1.service"]),
+            "unit users@1.service on msk-app1 has failed. Next: tandem logs users",
+        ),
         (change(("msk-app1", "booting"), True), "msk-app1 has not finished booting"),
         (
             change(("msk-app1", "errors"), {"services": "no bus"}),
@@ -212,16 +235,19 @@ COPY = {
         ),
         (
             change(("msk-data1", "outboxes", "orders"), {"rows": 1, "seconds": 61.0}),
-            "outbox of orders: 1 event, the oldest since 61 s",
+            "outbox of orders: 1 event, the oldest since 61 s. Next: tandem ps, to see whether its relay runs",
         ),
         (
             change(("msk-data1", "broker"), {"members": ["a", "b", "c"], "running": ["a", "c"]}),
-            "broker: b does not run",
+            "broker: b does not run (docs/runbooks/RabbitmqNodeDown.md)",
         ),
-        (change(("msk-data1", "broker"), None), "broker: no node is available"),
         (
-            change(("wit1", "monitor", "problems"), ["no node accepts writes"]),
-            "database: no node accepts writes",
+            change(("msk-data1", "broker"), None),
+            "broker: no node is available (docs/runbooks/RabbitmqNoMajority.md)",
+        ),
+        (
+            change(("wit1", "monitor"), monitor(standby={"health": 0})),
+            "database: spb-data1 does not answer the failover monitor (docs/runbooks/PostgresOneNodeOnly.md)",
         ),
         (
             change(("wit1", "monitor", "marker"), {"standby": "spb-data1", "seconds": 9.0}),
@@ -229,7 +255,8 @@ COPY = {
         ),
         (
             change(("wit1", "monitor"), None),
-            "the primary database is not known: the failover monitor is not available",
+            "the primary database is not known: the failover monitor is not available. "
+            "Next: start its host; if that is lost, tandem db replace-monitor HOST",
         ),
         (
             change(("wit1", "alerts"), [{"name": "HostDown", "severity": "page", "summary": "gone"}]),
@@ -280,15 +307,97 @@ def test_an_alert_of_two_alertmanagers_is_one(found):
     assert made(found).problems == ["alert HostDown (page): gone"]
 
 
-def test_the_filter_returns_plain_data(found):
-    platform = {
+@pytest.mark.parametrize(
+    ("primary", "standby", "line"),
+    [
+        (
+            at("wait_primary"),
+            at("catchingup"),
+            "without a standby; standby spb-data1 is catching up with the primary",
+        ),
+        (
+            {},
+            {"priority": 0, "quorum": False},
+            "primary msk-data1; standby spb-data1 can't become the primary",
+        ),
+        ({}, {"priority": 10}, "standby spb-data1 has other settings for failovers"),
+        ({}, {"health": -1}, "standby spb-data1 has not been checked"),
+        ({}, at("maintenance"), "standby spb-data1 is in maintenance"),
+        (at("demoted"), {"goal": "prepare_promotion"}, "NO PRIMARY; standby spb-data1 is changing its role"),
+        (at("single"), {}, "primary msk-data1; standby spb-data1"),
+    ],
+)
+def test_the_database_is_described_in_words(found, primary, standby, line):
+    found["wit1"]["monitor"] = monitor(primary, standby)
+    report = made(found)
+    assert line in report.lines[3] and "is in sync" not in report.lines[3]
+    assert report.problems and all(problem.startswith("database: ") for problem in report.problems)
+    assert not [word for word in ("health", "priority", "quorum True", "wait_") if word in str(report.lines)]
+
+
+def derived(**more):
+    return {
         "name": "shop",
-        "hosts": {name: {"site": site} for name, site in PLATFORM.sites.items()},
+        "hosts": {name: {"site": site, "classes": ["app"]} for name, site in PLATFORM.sites.items()},
         "guarantee": "Two datacenters and a witness.",
         "rabbitmq": {"nodes": [{"host": "msk-data1"}]},
+        "services": {"orders": {"publishes": ["order.created"]}},
+        "idle_components": [],
+        **more,
     }
-    answer = FilterModule().filters()["status_report"](found, platform, {}, ["DeadMansSwitch"])
-    assert set(answer) == {"lines", "problems"}
+
+
+def test_what_a_platform_lacks_is_left_out(found):
+    del found["msk-data1"], found["wit1"]["alerts"]
+    status = FilterModule().filters()["status_report"]
+    headings = {"outboxes", "broker", "alerts"}
+    assert headings <= {line.split(" ")[0] for line in status(found, derived())["lines"]}
+    small = derived(
+        rabbitmq={"nodes": []}, services={"a": {"publishes": []}}, idle_components=["alertmanager"]
+    )
+    answer = status(found, small)
+    assert not headings & {line.split(" ")[0] for line in answer["lines"]}
+    assert (answer["document"]["broker"], answer["document"]["alerts"]) == (None, None)
+
+
+def test_the_document(found):
+    del found["spb-app1"]
+    platform = replace(PLATFORM, groups={"spb-app1": ["edge", "app"]})
+    document = json.loads(
+        json.dumps(status_report.report(found, {"spb-app1": "no route"}, platform, NOW).document)
+    )
+    assert (document["name"], document["time"]) == ("shop", "2030-01-01T00:00:00Z")
+    assert document["problems"] == ["spb-app1 does not answer: no route"]
+    assert [host["answers"] for host in document["hosts"]] == [True, False, True, True]
+    away = {
+        "name": "spb-app1",
+        "site": "spb",
+        "groups": ["edge", "app"],
+        "answers": False,
+        "reason": "no route",
+    }
+    assert document["hosts"][1] == away
+    assert document["database"] == {
+        "available": True,
+        "primary": "msk-data1",
+        "nodes": [
+            {"name": "msk-data1", "role": "primary", "state": "ok"},
+            {"name": "spb-data1", "role": "standby", "state": "ok"},
+        ],
+    }
+    assert document["broker"]["quorum"] and document["broker"]["nodes"][0] == {"name": "a", "running": True}
+    assert document["services"][0] == {
+        "name": "orders",
+        **service(),
+        "hosts": [{"host": "msk-app1", **service()}],
+    }
+    assert document["alerts"] == {"available": True, "firing": []}
+    (backups,) = document["backups"]
+    assert (backups["host"], backups["database"]["backups"][0]["time"]) == ("wit1", "1970-01-12T11:00:00Z")
+
+
+def test_the_document_has_the_same_keys_if_nobody_answers(found):
+    assert made({}, {"wit1": "dead"}).document.keys() == made(found).document.keys()
 
 
 def test_a_missing_log_store_is_no_problem(found):
@@ -296,4 +405,4 @@ def test_a_missing_log_store_is_no_problem(found):
     report = made(found)
     assert report.problems == []
     (line,) = (line for line in report.lines if line.startswith("logs "))
-    assert "VictoriaLogs is not installed on msk-app1; a deployment installs it" in line
+    assert "VictoriaLogs is not installed on msk-app1; `tandem deploy` installs it" in line
