@@ -188,8 +188,16 @@ docs: .cache/docs/venv ## Build the documentation site; fails if a link is broke
 	@echo "Open .cache/docs/site/index.html, or: python3 -m http.server --directory .cache/docs/site"
 
 .PHONY: collection
-collection: setup ## Build the collection's archive, check it as Galaxy does, and load its playbooks from another folder
+collection: setup ## Build the wheel and the collection's archive, install them elsewhere, and check the archive as Galaxy does
 	@$(PYTEST) tests/collection -q -s
+
+.PHONY: dist
+dist: setup ## Build the wheel and the collection's archive of this commit into dist/
+	@$(VENV)/python -m tools.release --build
+
+.PHONY: release
+release: setup ## Check that no suite is due, date the changelog, build into dist/, commit and tag
+	@$(VENV)/python -m tools.release
 
 .PHONY: status
 status: setup ## Show the state of the lab's platform; fails if there are problems

@@ -28,7 +28,7 @@
           - path is not defined or path is match('/')
           - service is not defined or path is not defined or path is match(paths | map('regex_escape') | join('|'))
         fail_msg: >-
-          Set -e path=/PATH/ or -e service=NAME. With both, the path must belong to the service. Cached paths:
+          Name a path, or a service with cached paths (for the playbook: -e path=/PATH/, -e service=NAME). A path must belong to the service. Cached paths:
           {% for name in cached %}{{ name }} {{ cached[name].cache | join(', ') }}{{ '; ' if not loop.last }}{% else %}none{% endfor %}.
         quiet: true
       run_once: true

@@ -24,7 +24,8 @@
       ansible.builtin.assert:
         that: confirm | default('') in nodes and missing | length == 0
         fail_msg: >-
-          Set -e confirm=NODE, the standby whose data is deleted and copied again. Nodes: {{ nodes | join(', ') }}. All of them and the failover
+          Name the standby whose data is deleted and copied again (for the playbook: -e confirm=NODE).
+          Nodes: {{ nodes | join(', ') }}. All of them and the failover
           monitor must answer; these hosts don't: {{ missing | join(', ') | default('none', true) }}. Nothing was changed.
         quiet: true
       run_once: true

@@ -24,7 +24,8 @@
       ansible.builtin.assert:
         that: component | default('') in unused and reach.excluded | length == 0
         fail_msg: >-
-          Set -e component=NAME, one that the catalog does not use: {{ unused | join(', ') | default('there is none', true) }}. All hosts must
+          Name a component (for the playbook: -e component=NAME), one that the catalog does not use:
+          {{ unused | join(', ') | default('there is none', true) }}. All hosts must
           answer; these don't: {{ reach.excluded | join(', ') | default('none', true) }}. Nothing was changed.
         quiet: true
       run_once: true

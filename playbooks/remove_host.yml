@@ -27,7 +27,8 @@
           - alone | length == 0
           - groups['edge'] | intersect(ansible_play_hosts_all) | difference([leaving]) | length > 0
         fail_msg: >-
-          Set -e host=HOST -e confirm=HOST, a host that answers. Hosts of the groups data and witness can only be replaced. Another edge must
+          Name a host that answers (for the playbook: -e host=HOST -e confirm=HOST).
+          Hosts of the groups data and witness can only be replaced. Another edge must
           answer, and the services must also run on another host that answers; these don't:
           {{ alone | join(', ') | default('none', true) }}. Nothing was changed.
         quiet: true
@@ -67,4 +68,4 @@
 
     - name: Show the next step
       ansible.builtin.debug:
-        msg: "Next: remove {{ inventory_hostname }} from the inventory and from your DNS, and run site.yml."
+        msg: "Next: remove {{ inventory_hostname }} from the inventory and from your DNS, and run tandem deploy."

@@ -34,7 +34,7 @@
       ansible.builtin.assert:
         that: confirm | default('') == monitor and missing | length == 0
         fail_msg: >-
-          Set -e confirm={{ monitor }}, the host of the failover monitor. This host and all database nodes must answer; these don't:
+          Name {{ monitor }}, the host of the failover monitor (for the playbook: -e confirm=HOST). This host and all database nodes must answer; these don't:
           {{ missing | join(', ') | default('none', true) }}. Nothing was changed.
         quiet: true
       run_once: true

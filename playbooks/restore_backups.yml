@@ -26,7 +26,8 @@
           - platform.backups.repositories | intersect(ansible_play_hosts_all) | intersect([confirm | default('')]) | length == 1
           - "'platform_backups' in platform.provided_secrets"
         fail_msg: >-
-          Set -e confirm=HOST to a host with backups that responds: {{ platform.backups.repositories | join(' or ') }}. The inventory must have
+          Set HOST (for the playbook: -e confirm=HOST) to a host with backups that responds:
+          {{ platform.backups.repositories | join(' or ') }}. The inventory must have
           platform_backups.s3. Nothing was changed.
         quiet: true
       run_once: true

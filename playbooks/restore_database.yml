@@ -19,7 +19,8 @@
           - database | default('') in platform.postgres.databases | map(attribute='name')
           - confirm | default(database) == database
         fail_msg: >-
-          Set -e database=NAME, and to restore it, -e confirm= with the same name. Databases of services: {{
+          Name a database (for the playbook: -e database=NAME, and to restore it, -e confirm=NAME).
+          Databases of services: {{
           platform.postgres.databases | map(attribute='name') | sort | join(', ') | default('none', true) }}.
         quiet: true
       run_once: true

@@ -37,7 +37,8 @@
       ansible.builtin.assert:
         that: confirm | default('') == first and missing | length == 0
         fail_msg: >-
-          Set -e confirm={{ first }}, the host on which the databases are restored. All hosts of the groups data and witness must answer;
+          Name {{ first }}, the host on which the databases are restored (for the playbook: -e confirm=HOST).
+          All hosts of the groups data and witness must answer;
           these don't: {{ missing | join(', ') | default('none', true) }}. Nothing was changed.
         quiet: true
       run_once: true

@@ -28,7 +28,8 @@
           - volume | default('') in platform.volumes
           - confirm | default(volume) == volume
         fail_msg: >-
-          Set -e volume=SERVICE:PATH, and to restore it, -e confirm= with the same value. Volumes with backups: {{
+          Name a volume (for the playbook: -e volume=SERVICE:PATH, and to restore it, -e confirm= with the same value).
+          Volumes with backups: {{
           platform.volumes | sort | join(', ') | default('none', true) }}.
         quiet: true
       run_once: true

@@ -23,7 +23,7 @@
           - service | default('') in platform.services
           - command | default([]) | length > 0
         fail_msg: >-
-          Set -e service=NAME and -e "command='SCRIPT ARGUMENTS'". Services: {{
+          Name a service and a command (for the playbook: -e service=NAME -e "command='SCRIPT ARGUMENTS'"). Services: {{
           platform.services | sort | join(', ') }}.
         quiet: true
       run_once: true

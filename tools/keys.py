@@ -15,26 +15,21 @@ not repeated in others. `<!-- keys: timeout_profiles -->` compares the profiles.
 from __future__ import annotations
 
 import importlib
-import json
 import re
 import sys
 from collections import defaultdict
-from collections.abc import Iterator
 from pathlib import Path
-from typing import Annotated, Any, get_args, get_origin
 
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform import timeout_profiles
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform.settings import PREFIX, Platform
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.schema import Strict
-from pydantic.fields import FieldInfo
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.reference import Model, described
 
-DOCS = Path(__file__).resolve().parents[2] / "docs"
+DOCS = Path(__file__).resolve().parents[1] / "docs"
+FOLDER = DOCS.with_name("plugins") / "plugin_utils/model"
 MODELS = "ansible_collections.tandem.platform.plugins.plugin_utils.model"
 TABLE = re.compile(r"(<!-- keys: (?P<model>\S+)(?P<keys>[^>]*) -->\n).*?(<!-- end of keys -->)", re.DOTALL)
 HEAD = "| key | default | |\n|---|---|---|\n"
 PROFILES = "timeout_profiles"
-
-Model = type[Strict]
 
 
 def pages() -> dict[Path, str]:
@@ -54,7 +49,8 @@ def pages() -> dict[Path, str]:
             return match[1] + profiles() + match[4]
         model = model_of(match["model"])
         prefix = PREFIX if model is Platform else ""
-        lines = rows(model, match["keys"].split() or list(model.model_fields), prefix, set(shown))
+        keys = described(model, match["keys"].split() or model.model_fields, prefix, set(shown))
+        lines = (f"| `{name}` | {key.default} | {key.description} |\n" for name, key in keys)
         return match[1] + HEAD + "".join(lines) + match[4]
 
     return {path: TABLE.sub(table, text) for path, text in found.items()}
@@ -63,53 +59,9 @@ def pages() -> dict[Path, str]:
 def model_of(name: str) -> Model:
     """Return the model that a page names as MODULE.CLASS."""
     module, _, model = name.partition(".")
-    found: Model = getattr(importlib.import_module(f"{MODELS}.{module}"), model)
+    (file,) = FOLDER.glob(f"*/{module}.py")
+    found: Model = getattr(importlib.import_module(f"{MODELS}.{file.parent.name}.{module}"), model)
     return found
-
-
-def rows(model: Model, keys: list[str], prefix: str, done: set[Model]) -> Iterator[str]:
-    """Yield the lines of some keys and of those below them; adds the models that it shows to `done`."""
-    for key in keys:
-        field = model.model_fields[key]
-        if not field.description:
-            raise ValueError(f"{model.__name__}.{key} has no description")
-        yield f"| `{prefix}{key}` | {default_of(field)} | {field.description} |\n"
-        for path, inner in models_in(field.annotation):
-            if inner not in done:
-                done.add(inner)
-                yield from rows(inner, list(inner.model_fields), f"{prefix}{key}{path}.", done)
-
-
-def default_of(field: FieldInfo) -> str:
-    """Return the default of a key in the notation of YAML."""
-    if isinstance(field.json_schema_extra, dict) and "x-default" in field.json_schema_extra:
-        return str(field.json_schema_extra["x-default"])
-    if field.is_required():
-        return "required"
-    value = field.get_default(call_default_factory=True, validated_data={})
-    if isinstance(value, Strict):
-        return ""
-    return "none" if value in (None, [], {}) else f"`{written(value)}`"
-
-
-def written(value: Any) -> str:
-    """Return a value in the notation of YAML."""
-    if isinstance(value, list):
-        return f"[{', '.join(map(written, value))}]"
-    if isinstance(value, float):
-        return f"{value:g}"
-    return value if isinstance(value, str) and not re.fullmatch(r"[\d.:]+", value) else json.dumps(value)
-
-
-def models_in(annotation: Any, path: str = "") -> Iterator[tuple[str, Model]]:
-    """Yield the models inside a type, with what stands between the key and theirs: `.NAME` for a mapping."""
-    if isinstance(annotation, type) and get_origin(annotation) is None and issubclass(annotation, Strict):
-        yield path, annotation
-        return
-    arguments = get_args(annotation)
-    inner = {list: "[]", dict: ".NAME"}.get(get_origin(annotation), "")
-    for argument in arguments[:1] if get_origin(annotation) is Annotated else arguments:
-        yield from models_in(argument, path + inner)
 
 
 def profiles() -> str:

@@ -11,7 +11,7 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.component import (
     load_components,
 )
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[1]
 DOCUMENT = ROOT / "docs" / "ports.md"
 INTRODUCTION = """# Ports
 

@@ -13,7 +13,7 @@ from typing import Any
 
 import yaml
 
-MOLECULE = Path(__file__).resolve().parents[2] / "molecule"
+MOLECULE = Path(__file__).resolve().parents[1] / "molecule"
 INCLUDE = "ansible.builtin.include_role"
 KEPT = ("hosts", "serial", "any_errors_fatal")
 # The networks of the lab's sites, its domain, and the beginning of its hosts' names.

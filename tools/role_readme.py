@@ -20,7 +20,7 @@ import yaml
 
 from tools.role_example import example
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[1]
 COMMAND = "python -m tools.role_readme"
 # Ansible's markup for words that are code: C(x), O(x), V(x), E(x), RV(x), and FQCNs of modules, M(x).
 MARKUP = re.compile(r"\b(?:C|O|V|E|RV|M)\(((?:[^()]|\([^()]*\))*)\)")

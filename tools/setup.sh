@@ -6,7 +6,7 @@ cd "$(dirname "$0")/.."
 
 packages=(
   apt-cacher-ng apt-utils bubblewrap buildah ca-certificates chromium curl dnsmasq-base e2fsprogs git gpg gpg-agent iproute2 make mmdebstrap nftables
-  fonts-dejavu-core openssh-client postgresql procps python3 python3-venv qemu-utils rabbitmq-server redis-server rsync ruby shellcheck skopeo systemd-container util-linux
+  fonts-dejavu-core openssh-client pipx postgresql procps python3 python3-venv qemu-utils rabbitmq-server redis-server rsync ruby shellcheck skopeo systemd-container util-linux
 )
 
 # npm makes the files for browsers of releases; one from elsewhere does as well, and Debian's could not stand beside it.

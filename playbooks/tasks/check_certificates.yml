@@ -7,7 +7,7 @@
     quiet: true
     fail_msg: >-
       {{ inventory_hostname }}: the certificates {{ due | map(attribute='name') | join(', ') }} were issued before certificates
-      contained their component. Next: run site.yml without tags.
+      contained their component. Next: run tandem deploy without tags.
   vars:
     due: >-
       {{ query('tandem.platform.certificates_due', *platform.views[inventory_hostname].certificates,

@@ -10,7 +10,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..plugin_utils.actions.host_action import HostAction
-from ..plugin_utils.actions.known_state import known_state
+from ..plugin_utils.sections.known_state import known_state
 
 
 class ActionModule(HostAction):

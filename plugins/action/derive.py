@@ -30,8 +30,8 @@ try:
     from ..plugin_utils.model.copies.previews import known
     from ..plugin_utils.model.plain import Plainer, TooLarge
     from ..plugin_utils.model.platform.settings import HOST_VARIABLES, PREFIX
-    from ..plugin_utils.model.problems import Problem, Report, shown, text_of
     from ..plugin_utils.model.project_files import ControllerFiles
+    from ..plugin_utils.problems import Problem, Report, shown, text_of
     from ..plugin_utils.review.description import describe
     from ..plugin_utils.secrets.folder import check_secrets_folder
 

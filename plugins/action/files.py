@@ -16,10 +16,10 @@ from ansible.errors import AnsibleActionFail, AnsibleError, AnsibleUndefinedVari
 
 from ..plugin_utils.actions.file_entries import Entry, EntryError, notifications, parse
 from ..plugin_utils.actions.host_action import HostAction
-from ..plugin_utils.actions.known_state import known_state
 from ..plugin_utils.actions.rendering import render
 from ..plugin_utils.controller.ansible_internals import notify
 from ..plugin_utils.secrets.identity import open_vault
+from ..plugin_utils.sections.known_state import known_state
 
 # Everything travels inside the module call; archives belong to ansible.builtin.copy.
 LARGEST_TASK_BYTES = 4 * 1024 * 1024

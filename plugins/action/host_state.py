@@ -12,7 +12,7 @@ import secrets
 from typing import Any
 
 from ..plugin_utils.actions.host_action import HostAction
-from ..plugin_utils.actions.known_state import known_state
+from ..plugin_utils.sections.known_state import known_state
 
 
 class ActionModule(HostAction):

@@ -13,7 +13,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils.model.problems import did_you_mean, listing
+from ..plugin_utils.problems import did_you_mean, listing
 from ..plugin_utils.releases import image_locks
 from ..plugin_utils.releases.images import ImageError
 

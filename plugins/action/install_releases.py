@@ -73,6 +73,6 @@ class ActionModule(HostAction):
                 # After a rollback, a host can need a release that another controller built.
                 raise AnsibleActionFail(
                     f"{error.filename} is missing in the cache. Next: run again from the controller that built this "
-                    "release, or deploy the present code of the service with deploy.yml"
+                    "release, or deploy the present code of the service with `tandem deploy SERVICE`"
                 ) from None
             return execute_with_bundle(self, MODULE, {"descriptions": descriptions}, local, variables)

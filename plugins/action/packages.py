@@ -12,7 +12,7 @@ from collections.abc import Callable
 from typing import Any
 
 from ..plugin_utils.actions.host_action import HostAction
-from ..plugin_utils.actions.known_state import known_state
+from ..plugin_utils.sections.known_state import known_state
 
 # After the first boot, unattended-upgrades has the lock for some minutes.
 LOCK_SECONDS = 900

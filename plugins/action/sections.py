@@ -18,10 +18,10 @@ from ansible.errors import AnsibleError
 from ansible.release import __version__
 
 from ..plugin_utils.actions.host_action import HostAction
-from ..plugin_utils.actions.known_state import known_state
 from ..plugin_utils.controller.other_plugins import run_action, secret_lookup
 from ..plugin_utils.secrets.authority import KEY
 from ..plugin_utils.sections import inputs, notes
+from ..plugin_utils.sections.known_state import known_state
 from ..plugin_utils.sections.records import Records, differences, has_inputs
 
 

@@ -8,17 +8,13 @@
 from __future__ import annotations
 
 import json
-import shlex
 from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
 
 from ..plugin_utils.actions.host_action import HostAction
-from ..plugin_utils.controller.ansible_internals import ssh_words
-
-# The user of the connection can be root, on hosts without sudo.
-SUDO = '$([ "$(id -u)" = 0 ] || echo sudo)'
+from ..plugin_utils.controller.ssh_command import as_root
 
 
 class ActionModule(HostAction):
@@ -37,7 +33,6 @@ class ActionModule(HostAction):
         answer.pop("invocation", None)
         words = answer.pop("words", None)
         if words:
-            remote = f"{SUDO} {shlex.join(words)}"
-            text = json.dumps(ssh_words(self._connection, "-tt", self._connection.host, remote))
+            text = json.dumps(as_root(self._connection, words, terminal=True))
             Path(self._task.args["file"]).write_text(text, encoding="utf-8")
         return {**result, **answer}

@@ -11,7 +11,7 @@ from typing import Any
 
 from ..module_utils.host.systemd import Wanted
 from ..plugin_utils.actions.host_action import HostAction
-from ..plugin_utils.actions.known_state import known_state
+from ..plugin_utils.sections.known_state import known_state
 
 
 class ActionModule(HostAction):

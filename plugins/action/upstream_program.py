@@ -16,9 +16,9 @@ from ansible import constants
 from ansible.errors import AnsibleActionFail
 
 from ..plugin_utils.actions.host_action import HostAction
-from ..plugin_utils.actions.known_state import known_state
 from ..plugin_utils.controller.other_plugins import run_action
 from ..plugin_utils.controller.user_cache import user_cache
+from ..plugin_utils.sections.known_state import known_state
 from ..plugin_utils.upstream.archive import ChangedArchiveError, ProgramArchive
 from ..plugin_utils.upstream.checksums import Checksums
 from ..plugin_utils.upstream.download import DownloadError

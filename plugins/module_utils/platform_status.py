@@ -81,6 +81,7 @@ def components(wanted: Mapping[str, Any]) -> dict[str, Component]:
         "certificates": certificates,
         "failed_units": failed_units,
         "booting": is_booting,
+        "maintenance": maintenance,
         "connections": firewall.refused,
         "security_updates": security_updates,
     }
@@ -137,6 +138,11 @@ def _ends(path: Path) -> str:
     if done.returncode != 0:
         raise ValueError(f"{path} is no certificate: {done.stderr.strip()}")
     return done.stdout.strip().partition("=")[2]
+
+
+def maintenance(file: Path = Path("/etc/nginx/tandem/maintenance")) -> dict[str, Any]:
+    """Return whether the whole edge is in maintenance mode, and the first names of the services that are."""
+    return {"all": file.exists(), "services": sorted(path.name for path in file.with_suffix(".d").glob("*"))}
 
 
 def security_updates(file: Path = SECURITY_UPDATES) -> dict[str, float] | None:

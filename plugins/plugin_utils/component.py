@@ -21,7 +21,7 @@ from .model.catalog.spares import spare_ports
 from .model.platform.inventory import Host, Inventory
 from .model.platform.settings import Platform
 from .model.platform.timeout_profiles import Profile
-from .model.problems import Report
+from .problems import Report
 
 
 @dataclass(frozen=True)
@@ -163,6 +163,8 @@ class Component:
     name: str
     title: str  # as in "the port of TITLE"
     runs_on: Placement
+    # Debian's packages, which a new host installs in one transaction with those of the other components.
+    packages: tuple[str, ...] = ()
     listeners: tuple[Listener, ...] = ()
     # Further ones, which follow from the catalog. `check` has to refuse ports that are taken.
     own_listeners: Callable[[Model], Iterable[Listener]] = no_listeners

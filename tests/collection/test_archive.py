@@ -7,6 +7,9 @@ from importlib.metadata import version
 from pathlib import Path
 
 import pytest
+from ansible_collections.tandem.platform.plugins.plugin_utils.controller.version import collection_version
+
+from tools import release
 
 ROOT = Path(__file__).resolve().parents[2]
 IMPORTER = "galaxy-importer==0.4.44"
@@ -32,8 +35,9 @@ def run(tmp_path_factory):
         assert done.returncode == 0, done.stdout[-4000:]
         return done.stdout
 
-    built = call("ansible-galaxy", "collection", "build", str(ROOT), "--output-path", str(folder))
-    return call, re.search(r"\S+[.]tar[.]gz", built)[0]
+    release.build(ROOT, collection_version(), folder / "dist")
+    (archive,) = folder.glob("dist/*.tar.gz")
+    return call, str(archive)
 
 
 def test_the_archive_deploys_an_inventory_elsewhere(run):
@@ -45,6 +49,7 @@ def test_the_archive_deploys_an_inventory_elsewhere(run):
     call("tandem", "new", "shop", *options)
     playbooks = [f"tandem.platform.{path.stem}" for path in sorted((ROOT / "playbooks").glob("*.yml"))]
     call("ansible-playbook", "-i", "shop/inventory", "--syntax-check", *playbooks)
+    call("ansible-playbook", "-i", "shop/inventory", "tandem.platform.validate")
 
 
 def test_galaxy_accepts_the_archive(run):

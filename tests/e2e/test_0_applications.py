@@ -69,7 +69,6 @@ cat ca.pem
 def user(lab, tmp_path_factory):
     """A computer with an inventory for a bare host, without services."""
     with first_platform(lab, tmp_path_factory.mktemp("a")) as user:
-        user.run("pip", "install", "uv")
         yield user
 
 

@@ -2,6 +2,7 @@
 
 import json
 import re
+import shutil
 import time
 from urllib.parse import urlencode
 
@@ -16,6 +17,7 @@ from tests.support.log_archive import served
 from tests.support.notes_load import NotesLoad
 from tests.support.playbook import ROOT
 from tests.support.shop import Browser
+from tests.support.versions import unpack
 
 PAGE = "docs/first-app.md"
 NAME = "shop.example.org"  # as in the documentation
@@ -121,17 +123,14 @@ def test_no_write_fails_while_the_platform_grows(user, growth):
 
 
 def test_a_second_deployment_changes_nothing(user, platform):
-    """With the collection from its archive: both ways to install it are the same. Nor does an emptied secret store."""
+    """Nor does an emptied secret store, or the collection of an earlier installation."""
     before = user.secrets()
     user.run("bash", "-c", "rm -r inventory/.secrets/*")
-    archive = f"{user.home}/archive"
-    user.run(
-        "bash",
-        "-ec",
-        f"export LC_ALL=C.UTF-8\nansible-galaxy collection build {user.source} --output-path {archive}\n"
-        f"ansible-galaxy collection install --force {archive}/*.tar.gz",
-    )
+    earlier = user.home / ".ansible/collections/ansible_collections/tandem/platform"
+    unpack("99bccd7d", earlier)
     run = user.tandem("deploy")
+    assert f"{earlier} is another copy of tandem.platform, version 0.2.0" in run.shown
+    shutil.rmtree(earlier)
     print(f"{run.seconds:.0f} s")
     assert not run.hosts_changed, run.changed_tasks()
     assert user.secrets() == before

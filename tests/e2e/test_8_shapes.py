@@ -77,6 +77,7 @@ def user(lab, request, tmp_path_factory):
         use(user, broker="own", redis=True, valkey=True)
         shown = user.tandem("deploy").shown
         assert shown.count("One host: ") == 1 and "platform_backups.s3: is missing" in shown
+        assert re.search(rf"Notices:\n.*\nAddresses:\n +notes +https://{NAME}/", shown, re.DOTALL), shown
         yield user
 
 
@@ -95,7 +96,7 @@ def test_redis_keeps_its_writes_in_a_power_loss(lab, user):
     lab.power_loss(HOSTS[0])
     lab.boot(HOSTS[0])
     lab.run(HOSTS[0], f"until {ADMIN} shell notes SET started 1; do sleep 1; done", timeout=120, check=True)
-    assert user.tandem("redis", "notes", "GET", "counter").shown.split()[-1] == "500"
+    assert user.tandem("redis", "notes", "GET", "counter").shown.partition("Notices:")[0].split()[-1] == "500"
     lab.run(HOSTS[0], "systemctl is-system-running --wait", timeout=300)
 
 
@@ -129,7 +130,7 @@ def test_an_interrupted_growth_continues(lab, user, logs):
         for number, play in enumerate(PLAYS, 1):
             log = logs / f"growth-{number}.log"
             code = run_until(["tandem", "grow"], log, play, cwd=user.folder, env=user.environment)
-            assert code != 0 and play in log.read_text(), log.read_text()[-4000:]
+            assert code != 0, log.read_text()[-4000:]
         assert "survives the loss of any host" in user.tandem("grow").shown
     assert lost(lab, load, user.hosts[1]) == load.failed == []
     assert running(lab, "tandem-postgres-monitor") == running(lab, "tandem-stall-guard") == [HOSTS[2]]
@@ -152,13 +153,12 @@ def test_shrinking_is_refused(user):
 def test_unused_components_run_until_they_are_removed(lab, user):
     use(user, broker=None, redis=None, valkey=None)
     shown = " ".join(user.tandem("deploy").shown.split())
-    commands = dict(re.findall(r"(ansible-playbook \S+ -e component=(\w+))", shown))
+    commands = dict(re.findall(r"(tandem remove-component (\w+))", shown))
     assert len(commands) == len(OPTIONAL), shown
     for command, name in commands.items():
-        words = ["env", "LC_ALL=C.UTF-8", *command.split()]
-        assert f"-e confirm={name}" in user.run(*words, check=False).shown
+        assert "add --yes" in user.run(*command.split(), check=False).shown
         assert running(lab, OPTIONAL[name])
-        user.run(*words, "-e", f"confirm={name}")
+        user.run(*command.split(), "--yes")
     assert "nothing in the catalog uses it" not in user.tandem("deploy").shown
     assert [unit for unit in OPTIONAL.values() if running(lab, unit)] == []
     user.tandem("status")

@@ -28,7 +28,7 @@ def test_all_nodes(lab, play, logs):
         lab.reset(*DATA_HOSTS, with_packages=True)
         lost_at = time.time()
     refused = playbook("site.yml")
-    assert refused.rc != 0 and "restore_latest" in refused.output, refused.output[-3000:]
+    assert refused.rc != 0 and "restore --latest" in refused.output, refused.output[-3000:]
     restore(play, load, lost_at)
 
 

@@ -94,7 +94,17 @@ SUITES = (
     ),
     Suite("lab", ("make", "lab-test"), ("tests/lab/", "lab/")),
     Suite(
-        "collection", ("make", "collection"), ("tests/collection/", "galaxy.yml", "meta/", "plugins/modules/")
+        "collection",
+        ("make", "collection"),
+        (
+            "tests/collection/",
+            "galaxy.yml",
+            "pyproject.toml",
+            "meta/",
+            "plugins/modules/",
+            "tools/release",
+            "tools/wheel",
+        ),
     ),
     Suite("vm", ("make", "vm-test"), ("tests/vm/", "roles/base/"), by_hand=True),
     target("s3", "s3_client backup_copy secrets/bucket"),
@@ -117,7 +127,9 @@ SUITES = (
     end_to_end("4_canary", f"canary {RELEASES}"),
     end_to_end("4_release", f"releases/ {RELEASES}"),
     end_to_end("4_rollback", f"rollback {RELEASES}"),
-    end_to_end("4_verbs", "verbs service_status service_logs service_command playbooks/service.yml"),
+    end_to_end(
+        "4_verbs", "verbs service_status service_logs service_command playbooks/service.yml maintenance"
+    ),
     end_to_end("5_drift", "placing files.py units.py known_state sections channel"),
     end_to_end("5_one_entry", "cleanup"),
     end_to_end("5_ports", "firewall components/"),

@@ -14,11 +14,14 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+from ansible_collections.tandem.platform.plugins.plugin_utils.controller.version import collection_version
+
 from lab import Lab
 from tests.support.code_blocks import code_blocks
 from tests.support.hosts import EDGES
 from tests.support.playbook import RECAP, ROOT, Run
 from tests.support.terminal import converse
+from tools import release
 
 CLONE = "/where/you/cloned/tandem"
 """What the documentation writes for the folder of a clone."""
@@ -29,6 +32,7 @@ FOREIGN = (
     "LANG",
     "LC_",
     "MAKE",
+    "PIPX_",
     "PYTHON",
     "SSH_",
     "TANDEM_",
@@ -46,10 +50,9 @@ SSH_CONFIG = """IdentityFile none
 UserKnownHostsFile {home}/.ssh/known_hosts
 """
 READ_SECRETS = """
-import json, sys
+import json
 from pathlib import Path
 from ansible.parsing.dataloader import DataLoader
-sys.path.insert(0, str(Path.home() / ".ansible/collections"))
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import identity
 store = Path("inventory/.secrets").resolve()
 vault = identity.open_vault(DataLoader(), store)
@@ -95,7 +98,7 @@ class Controller:
             (programs / program).chmod(0o755)
         (home / ".ssh").mkdir(mode=0o700)
         (home / ".ssh/config").write_text(SSH_CONFIG.format(home=home))
-        self._tools = home / "tandem"
+        self._command = home / ".local/bin/tandem"
         # Programs of this checkout and of the account's own home folder are not there.
         foreign = (str(ROOT), str(Path.home()))
         system = [path for path in os.environ["PATH"].split(":") if not path.startswith(foreign)]
@@ -103,7 +106,7 @@ class Controller:
             **{name: value for name, value in os.environ.items() if not name.startswith(FOREIGN)},
             "HOME": str(home),
             "LC_ALL": "C",
-            "PATH": ":".join([str(programs), str(self._tools / "bin"), *system]),
+            "PATH": ":".join([str(programs), str(self._command.parent), *system]),
             "SSH_AUTH_SOCK": str(home / ".ssh/agent"),
         }
         # The agent ends with `cat`, which ends with this process.
@@ -124,9 +127,19 @@ class Controller:
         self._agent.communicate()
 
     def install(self, source: Path) -> None:
-        """Install the command and the collection from a Git repository, with the README's commands."""
+        """Install Tandem from a Git repository, with the README's command."""
         install, *_ = first_steps(source)
-        self.run("bash", "-ec", f"export LC_ALL=C.UTF-8\n{install}")
+        self.run("bash", "-ec", install)
+
+    def install_wheel(self, folder: Path) -> None:
+        """Build the wheel of this checkout in a folder, and install it with uv."""
+        release.build(ROOT, collection_version(), folder)
+        (wheel,) = folder.glob("*.whl")
+        self.run(str(ROOT / ".venv/bin/uv"), "tool", "install", "--python=/usr/bin/python3", str(wheel))
+
+    def program(self, name: str) -> str:
+        """Return the path of a program of the installation that is not on the PATH, such as ansible-playbook."""
+        return str(self._command.resolve().with_name(name))
 
     def create_platform(self, source: Path, name: str, address: str, user: str) -> str:
         """Write a platform on one host with the README's commands; return those that deploy it, for `follow`."""
@@ -143,14 +156,13 @@ class Controller:
 
     def secrets(self) -> dict[str, str]:
         """Return all secrets as this controller reads them, without certificates."""
-        values = json.loads(self.run("python", "-c", READ_SECRETS).output)
+        values = json.loads(self.run(self.program("python"), "-c", READ_SECRETS).output)
         return {name: value for name, value in values.items() if not name.startswith("certificates/")}
 
     def share(self, other: Controller) -> None:
         """Use the installation of another controller."""
-        self._tools.symlink_to(other.home / "tandem")
-        (self.home / ".ansible").mkdir()
-        (self.home / ".ansible/collections").symlink_to(other.home / ".ansible/collections")
+        self._command.parent.mkdir(parents=True)
+        self._command.symlink_to(other.program("tandem"))
 
     def add_key(self, key: Path, user: str, addresses: Iterable[str]) -> None:
         """Add a private key to the agent, and log in to each address once, accepting its host key."""

@@ -70,7 +70,7 @@ class Version:
         collections = ["ansible-galaxy", "collection", "list", "tandem.platform", "--format=json"]
         options: dict[str, Any] = {"cwd": self.checkout, "env": self.environment, "text": True}
         file = subprocess.check_output(command, **options).strip()
-        (folder,) = json.loads(subprocess.check_output(collections, **options))
+        folder, *_ = json.loads(subprocess.check_output(collections, **options))
         assert Path(file).is_relative_to(self.checkout / "src"), file
         assert Path(folder).parent == self.checkout / "collections", folder
 

@@ -151,7 +151,7 @@ def create_monitor(instance: Instance) -> None:
         raise host.HostError(
             f"There is no monitor in {instance.data_directory}, but a Postgres node answers at {', '.join(alive)}: it "
             "belongs to another monitor. A new, empty one would not know it. Next: tandem grow, if hosts were added to "
-            "the inventory; or, if the data of the monitor was lost, ansible-playbook tandem.platform.replace_monitor"
+            "the inventory; or, if the data of the monitor was lost, tandem db replace-monitor HOST"
         )
     if not (instance.data_directory / "PG_VERSION").exists():
         init_database(instance)
@@ -210,7 +210,7 @@ def start_cluster(instance: Instance) -> None:
     if alive:
         raise host.HostError(
             f"The monitor knows no node, but a Postgres answers at {', '.join(alive)}: the monitor is a new one. "
-            "No second database was created. Next: ansible-playbook tandem.platform.replace_monitor"
+            "No second database was created. Next: tandem db replace-monitor HOST"
         )
     if here != tuple(instance.peers[0]):
         # Otherwise, an error on the first node, such as a failed restore, would leave an empty database here.
@@ -259,7 +259,7 @@ def drop_lost_node(instance: Instance, nodes: list[cluster.Node], mine: cluster.
         raise host.HostError(
             f"{instance.name} has no data, but is registered, and can't be replaced: {refusal}. Nothing was changed. "
             "Restore its disk, or start the other node first. If all nodes are lost: "
-            "ansible-playbook tandem.platform.restore_latest"
+            "tandem restore --latest --host HOST"
         )
     host.ask(
         instance.monitor_dsn,

@@ -104,7 +104,7 @@ def plan(case: Case) -> str:
         f"{loss(case)} If you can recover {case.primary.name}, do that instead: nothing is lost. "
         f"Otherwise power off the host of {case.primary.name} ({case.primary.address}), or its whole site if in doubt, "
         "and make sure that it stays off, because it may still accept writes there. "
-        f"Then run this playbook again with -e confirm={case.standby.name}."
+        f"Then: tandem db promote {case.standby.name} (for the playbook: -e confirm={case.standby.name})."
     )
 
 

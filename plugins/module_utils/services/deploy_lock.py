@@ -8,7 +8,6 @@ It is a file that names its owner. The owner renews it (touch) while its run con
 from __future__ import annotations
 
 import json
-import platform
 import time
 from pathlib import Path
 
@@ -34,16 +33,16 @@ def acquire(run: str, by: str, what: str, lock: Path = LOCK, guard: Path = GUARD
             if owner["run"] != run:
                 minutes = int(time.time() - owner["since"]) // 60
                 seen = f"{owner['by']} has been {owner['what']} for {minutes} min"
-                raise LockError(f"{seen}. Nothing was changed. Next: {_advice(age, lock)}")
+                raise LockError(f"{seen}. Nothing was changed. Next: {_advice(age)}")
         owner = {"run": run, "by": by, "what": what, "since": int(time.time())}
         lock.write_text(json.dumps(owner), encoding="utf-8")
 
 
-def _advice(age: float, lock: Path) -> str:
+def _advice(age: float) -> str:
     if age > SILENT_SECONDS:
         left = EXPIRY_SECONDS - age
         return f"run again in {left:.0f} s. That controller has not responded for {age:.0f} s; its lock expires then"
-    return f"wait until that run ends, or end it. Only if it hangs: rm {lock} on {platform.node()}"
+    return "wait until that run ends, or end it. Only if it hangs: tandem unlock"
 
 
 def command(run: str, then: str, lock: Path = LOCK) -> str:

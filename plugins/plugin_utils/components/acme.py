@@ -12,7 +12,7 @@ from ..component import Model
 from ..model.names import WILDCARD, covers
 from ..model.platform.acme import MOST_NAMES, Acme
 from ..model.platform.public_names import certified_names, preview_wildcard
-from ..model.problems import Report
+from ..problems import Report
 from .dns import CHALLENGES, name_servers, zone_of
 
 # Let's Encrypt issues 50 certificates a week for the names below one registered domain. The edges share them, each with

@@ -57,6 +57,7 @@ COMPONENT = Component(
     name="alertmanager",
     title="Alertmanager",
     runs_on=on("obs"),
+    packages=("prometheus-alertmanager",),
     listeners=(
         Listener(
             "web", PORT, {"metrics": ("obs",), "alertmanager": ("obs",)}, job="alertmanager", by_name=True

@@ -14,7 +14,7 @@ from ..model.names import WILDCARD
 from ..model.platform.dns import Dns
 from ..model.platform.inventory import Host, own_site_first
 from ..model.platform.public_names import Check, checks, public_names
-from ..model.problems import Report, did_you_mean, listing, shown
+from ..problems import Report, did_you_mean, listing, shown
 
 # Without authentication: who can connect gets a public certificate for every name in the zones.
 CHALLENGES = Listener("challenges", 885, {"dns": ("edge",)}, only_root=True)

@@ -16,8 +16,8 @@ from ..model.platform.gateway import gateway_view
 from ..model.platform.inventory import Host, Inventory, own_site_first
 from ..model.platform.parameters import check_lines
 from ..model.platform.public_names import checks
-from ..model.problems import Report
 from ..model.rules.link_rules import local_services
+from ..problems import Report
 from .postgres import (
     LOCAL_ADDRESS,
     LOCAL_PORT,
@@ -301,6 +301,7 @@ COMPONENT = Component(
     name="haproxy",
     title="HAProxy",
     runs_on=on("edge", "app"),
+    packages=("haproxy",),
     listeners=(
         Listener("services", BALANCER_PORT, {"haproxy": ("edge", "app")}, on=on("app")),
         METRICS,

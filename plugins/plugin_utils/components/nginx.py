@@ -19,10 +19,10 @@ from ..model.names import covers
 from ..model.platform.inventory import Host
 from ..model.platform.parameters import check_directives, check_lines
 from ..model.platform.public_names import preview_wildcard
-from ..model.problems import Report
 from ..model.project_files import absolute
 from ..model.rules.file_rules import STATIC, served_volume
 from ..model.rules.wildcard_rules import check_wildcards
+from ..problems import Report
 from .acme import acme_view, check_acme
 from .haproxy import ROUTER_ADDRESS, ROUTER_PORT, checks_edges
 from .vip import virtual_addresses
@@ -264,6 +264,7 @@ COMPONENT = Component(
     name="nginx",
     title="NGINX",
     runs_on=on("edge"),
+    packages=("nginx", "libnginx-mod-http-brotli-filter", "libnginx-mod-http-brotli-static", "logrotate"),
     listeners=(Listener("http", HTTP_PORT, "anyone"), Listener("https", HTTPS_PORT, "anyone")),
     takes_over=("/etc/nginx/nginx.conf", "/etc/nginx/conf.d/*.conf", "/etc/nginx/sites-enabled/*"),
     certificates=(

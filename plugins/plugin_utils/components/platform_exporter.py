@@ -76,6 +76,7 @@ COMPONENT = Component(
     name="platform-exporter",
     title="the platform exporter",
     runs_on=EVERY_OBSERVED_HOST,
+    packages=("python3-cryptography", "python3-prometheus-client", "python3-psycopg2"),
     listeners=(METRICS,),
     certificates=(Certificate("platform-exporter", reload=("tandem-platform-exporter.service",)),),
     host_views={"exporter": exporter_view},

@@ -25,9 +25,9 @@ from ..model.platform.pools import check_pools, connection_limit, demand
 from ..model.platform.quorum import check_postgres
 from ..model.platform.shape import check_missing
 from ..model.platform.timeout_profiles import ClientTimeouts
-from ..model.problems import Report
 from ..model.project_files import absolute
 from ..model.rules.link_rules import local_services
+from ..problems import Report
 
 MONITOR_PORT, NODE_PORT = 5431, 5432
 # Ports of HAProxy on loopback that lead to the primary, and to the standby.

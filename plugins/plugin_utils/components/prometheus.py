@@ -9,8 +9,8 @@ from typing import Any
 
 from ..component import Component, Listener, Model, on
 from ..model.platform.parameters import check_parameters
-from ..model.problems import Report
 from ..model.project_files import absolute
+from ..problems import Report
 
 ROLES = Path(__file__).parents[3] / "roles"
 # Flags that an inventory can't set, and what to do instead.
@@ -52,6 +52,7 @@ COMPONENT = Component(
     name="prometheus",
     title="Prometheus",
     runs_on=on("obs"),
+    packages=("prometheus", "promtool"),
     listeners=(
         Listener("web", 9090, {"metrics": ("obs",), "grafana": ("obs",)}, job="prometheus", by_name=True),
     ),

@@ -24,7 +24,7 @@ from ..model.catalog.service import Service
 from ..model.catalog.service_names import broker_secret, broker_user, queue_name
 from ..model.platform.inventory import Host, Inventory, own_site_first
 from ..model.platform.parameters import as_text, check_parameters
-from ..model.problems import Report
+from ..problems import Report
 from .platform_exporter import forwarded_target
 
 PORT = 5671
@@ -281,6 +281,7 @@ COMPONENT = Component(
     name="rabbitmq",
     title="RabbitMQ",
     runs_on=Placement("data, witness, if a service uses it", lambda host, model: host in broker_hosts(model)),
+    packages=("rabbitmq-server",),
     listeners=(
         Listener("clients", PORT, {"services": ("app",)}),
         Listener("epmd", 4369, NODES),

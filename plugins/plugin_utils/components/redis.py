@@ -23,8 +23,8 @@ from ..model.catalog.secret_references import reference
 from ..model.catalog.service import Service
 from ..model.catalog.service_names import REDIS_KEY, owner_role
 from ..model.platform.inventory import Host
-from ..model.problems import Report
 from ..model.rules.link_rules import local_services
+from ..problems import Report
 from .postgres import LOCAL_ADDRESS, NODE_PORT, REDIS_AGENT, runs_redis
 
 USER = "tandem-redis"
@@ -126,6 +126,7 @@ def _check(model: Model, report: Report) -> None:
 COMPONENT = Component(
     name="redis",
     title="Redis",
+    packages=("valkey-server", "valkey-tools"),
     runs_on=Placement(
         "data, if a service uses it", lambda host, model: host.has("data") and runs_redis(model)
     ),

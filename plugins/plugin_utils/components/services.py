@@ -12,7 +12,7 @@ from ..model.catalog.autoscaling import autoscale_view
 from ..model.catalog.changes import interface
 from ..model.catalog.entries import Catalog
 from ..model.catalog.redis_instances import instance_of
-from ..model.catalog.service import Service
+from ..model.catalog.service import Service, mounts
 from ..model.catalog.service_credentials import internal_tokens, secret_view
 from ..model.catalog.service_names import (
     REPLACEABLE_NAMES,
@@ -172,10 +172,27 @@ def instance_targets(host: Host, model: Model) -> Iterator[dict[str, Any]]:
             yield target(host, "service", METRICS_PORT, f"/service/{name}/{number}", **labels)
 
 
+def writable_volumes(model: Model) -> dict[str, dict[str, Any]]:
+    """Return folder, Unix user and hosts of the volumes that services write, by SERVICE:FOLDER and SERVICE:TARGET."""
+    found: dict[str, dict[str, Any]] = {}
+    for name, service in model.catalog.services.items():
+        for mount in (mount for mount in mounts(service) if mount.is_writable):
+            key = f"{model.catalog.service_of(name)}:{mount.source}"
+            volume = found.setdefault(
+                key, {"folder": mount.source, "user": unix_user(name, service), "hosts": []}
+            )
+            volume["hosts"] = sorted(
+                {*volume["hosts"], *(one.name for one in model.inventory.in_group(service.hosts))}
+            )
+            found[f"{name}:{mount.target}"] = volume
+    return found
+
+
 COMPONENT = Component(
     name="services",
     title="the services",
     runs_on=on("app"),
+    views={"writable_volumes": writable_volumes},
     host_views={"services": service_views},
     targets=instance_targets,
     jobs=("service",),

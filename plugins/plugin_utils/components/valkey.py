@@ -16,7 +16,7 @@ from ..model.catalog.service import Service
 from ..model.catalog.service_names import valkey_secret
 from ..model.platform.inventory import Host, own_site_first
 from ..model.platform.parameters import as_text, check_parameters
-from ..model.problems import Report
+from ..problems import Report
 
 PORT = 6379
 EXPORTER = "valkey/tandem_exporter"  # path of its password in the store
@@ -102,6 +102,7 @@ def _passwords(model: Model) -> list[str]:
 COMPONENT = Component(
     name="valkey",
     title="Valkey",
+    packages=("valkey-server", "valkey-tools"),
     runs_on=Placement(
         "the first data host of each datacenter, if a service uses it",
         lambda host, model: host in valkey_hosts(model),

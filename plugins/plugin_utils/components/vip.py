@@ -10,7 +10,7 @@ from typing import Any
 from ..component import Component, Listener, Model, Placement
 from ..model.platform.dns import VirtualIp
 from ..model.platform.inventory import Host
-from ..model.problems import Report, did_you_mean, listing, shown
+from ..problems import Report, did_you_mean, listing, shown
 
 
 def vip_view(host: Host, model: Model) -> dict[str, Any] | None:

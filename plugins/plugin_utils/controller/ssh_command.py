@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import shlex
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible import constants
@@ -26,3 +27,16 @@ def ssh_command(name: str, variables: Mapping[str, Any]) -> list[str] | None:
         connection.set_option(secret, None)
     connection.set_option("verbosity", 0)
     return ssh_words(connection, connection.get_option("host") or name)
+
+
+def as_root(
+    connection: Any, words: Sequence[str], terminal: bool, password_on_stdin: bool = False
+) -> list[str]:
+    """Return the command that runs a program as root on the host of an SSH connection.
+
+    With `password_on_stdin`, sudo reads a password that it needs from the first line of the standard input.
+    """
+    sudo = "sudo --stdin --prompt=" if password_on_stdin else "sudo"
+    # The user of the connection can be root, on hosts without sudo.
+    remote = f'$([ "$(id -u)" = 0 ] || echo {sudo}) {shlex.join(words)}'
+    return ssh_words(connection, "-tt" if terminal else "-T", connection.host, remote)

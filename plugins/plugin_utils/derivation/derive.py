@@ -23,7 +23,6 @@ from ..model.platform.settings import HOST_VARIABLES, PREFIX, Platform, read_pla
 from ..model.platform.shape import guarantee
 from ..model.platform.timeout_profiles import PROFILES
 from ..model.platform.timeouts import choose
-from ..model.problems import Problem, Report, did_you_mean, listing
 from ..model.project_files import ProjectFiles
 from ..model.rules.event_program_rules import check_event_programs
 from ..model.rules.event_rules import check_events
@@ -32,6 +31,7 @@ from ..model.rules.project_rules import check_files
 from ..model.rules.reading import read_catalog
 from ..model.rules.schedule_rules import check_schedules
 from ..model.rules.service_rules import Reserved, check_services
+from ..problems import Problem, Report, did_you_mean, listing
 from ..views.firewall import firewall_view
 from ..views.hosts import (
     certificate_units,
@@ -125,7 +125,7 @@ def derive(inputs: Inputs, files: ProjectFiles, calendar: Calendar = calendar_pr
             for component in unused(model):
                 report.warn(
                     f"{component.title} runs, but nothing in the catalog uses it. To remove it and its data: "
-                    f"ansible-playbook tandem.platform.remove_component -e component={component.name}"
+                    f"tandem remove-component {component.name}"
                 )
             result = _views(model, report.warnings)
             result["apt_repositories"] = apt_repositories_view(

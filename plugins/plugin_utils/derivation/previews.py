@@ -23,8 +23,8 @@ from ..model.copies.previews import (
 )
 from ..model.merge import merged
 from ..model.platform.pools import accepted
-from ..model.problems import Problem
 from ..model.schema import read
+from ..problems import Problem
 from .derive import Derivation, Inputs
 
 SETTING = "platform_previews"

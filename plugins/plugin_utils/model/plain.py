@@ -11,7 +11,7 @@ from operator import getitem
 from typing import Any
 
 from ..controller.yaml_source import Texts, is_changed_by_yaml, place
-from .problems import Report
+from ..problems import Report
 
 ENVIRONMENT = re.compile(r"services(_override)?\.[^.]+\.environment")
 TRUTH_VALUE = (

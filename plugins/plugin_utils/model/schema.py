@@ -10,7 +10,7 @@ from typing import Annotated, Any, TypeVar, get_args, get_origin
 from pydantic import AfterValidator, BaseModel, BeforeValidator, ConfigDict, ValidationError
 from pydantic_core import ErrorDetails, PydanticCustomError
 
-from .problems import Problem, did_you_mean, listing, shown
+from ..problems import Problem, did_you_mean, listing, shown
 
 Location = tuple[str | int, ...]
 Entry = TypeVar("Entry", bound="Strict")

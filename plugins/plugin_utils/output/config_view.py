@@ -8,7 +8,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ..model.problems import did_you_mean, listing, shown
+from ..problems import did_you_mean, listing, shown
 
 SECRET_NAME = re.compile(r"PASSWORD|TOKEN|SECRET|KEY", re.IGNORECASE)
 # User and password in a URL, or a password in a connection string.

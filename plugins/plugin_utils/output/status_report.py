@@ -67,6 +67,7 @@ def report(found: Mapping[str, Status], away: Mapping[str, str], platform: Platf
     _broker(made, found, platform.has_broker)
     _redis(made, found)
     _services(made, found, platform.sites)
+    _maintenance(made, found)
     _certificates(made, found, now)
     _backups(made, found)
     for host, copies in _told(found, "copies"):
@@ -237,6 +238,15 @@ def _service_problems(service: str, host: str, state: Mapping[str, int]) -> Iter
         yield f"{service} on {host}: {_count(state['drained'], 'instance')} drained. Next: tandem restart {service}"
     if state["outdated"]:
         yield f"{service} on {host}: {_count(state['outdated'], 'instance')} out of date. {DEPLOY}"
+
+
+def _maintenance(made: Report, found: Mapping[str, Status]) -> None:
+    """Say where users get the maintenance page. It is no problem: somebody has asked for it."""
+    told = {host: state for host, state in _told(found, "maintenance") if state["all"] or state["services"]}
+    made.document["maintenance"] = told
+    for number, (host, state) in enumerate(told.items()):
+        what = "all services" if state["all"] else ", ".join(state["services"])
+        made.say("" if number else "maintenance", f"{host}: {what}; `tandem maintenance off` ends it")
 
 
 def _certificates(made: Report, found: Mapping[str, Status], now: datetime) -> None:

@@ -41,8 +41,8 @@ from . import (
     programs,
     runtimes,
     static_files,
+    static_sites,
 )
-from . import static_sites
 from .backend import build_lock
 from .boundary import Boundary, BoundaryError
 from .cache import Cache

@@ -7,7 +7,7 @@ from __future__ import annotations
 import time
 from collections.abc import Collection, Iterator, Mapping
 
-from ..model.problems import listing
+from ..problems import listing
 from .description import SERVICE
 from .findings import Finding
 from .record import INVENTORY, Entry, Record, Run

@@ -8,7 +8,7 @@ import ipaddress
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ..model.problems import listing
+from ..problems import listing
 from .findings import Finding
 
 # By host, `address` and the TCP `ports` to try.

@@ -8,7 +8,7 @@ import ipaddress
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ..model.problems import listing
+from ..problems import listing
 from .findings import Finding
 
 # Hosts with 1 and 2 GiB have a little less, because the kernel keeps some.

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from pathlib import PurePosixPath
 
-from ..model.problems import Report, shown
+from ..problems import Report, shown
 
 WHERE = "platform_secrets_dir"
 

@@ -19,7 +19,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ..model.problems import did_you_mean, listing
+from ..problems import did_you_mean, listing
 from .store import SecretError, Store, generate, public_key
 from .token_keys import public_keys
 
@@ -88,7 +88,7 @@ class SigningKey:
         age = None if changed is None else time.time() - changed
         if age is not None and age < least_seconds:
             raise SecretError(
-                f"{self.name} was changed {age:.0f} s ago. Next: run site.yml, in case that the playbook was "
+                f"{self.name} was changed {age:.0f} s ago. Next: run tandem deploy, in case that the playbook was "
                 f"interrupted; change it again when {least_seconds:.0f} s are over."
             )
         self.store.get(self.name, KIND)  # there may be none at all yet

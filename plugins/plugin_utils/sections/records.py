@@ -20,9 +20,9 @@ from typing import Any
 from cryptography.fernet import Fernet, InvalidToken
 
 from ...module_utils.host.systemd import Wanted
-from ..actions.known_state import KnownState
 from ..controller.user_cache import user_cache
 from ..secrets.private_files import make_private_directories, write_private
+from .known_state import KnownState
 from .notes import essence
 
 # Some inputs change with time alone, such as the age of certificates.

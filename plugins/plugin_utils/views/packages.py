@@ -12,17 +12,6 @@ from ..component import Model
 from ..components.exporters import exporters_view
 from ..model.platform.inventory import Host
 
-PACKAGES = {
-    "alertmanager": ("prometheus-alertmanager",),
-    "haproxy": ("haproxy",),
-    "nginx": ("nginx", "libnginx-mod-http-brotli-filter", "libnginx-mod-http-brotli-static", "logrotate"),
-    "pgbackrest": ("pgbackrest",),
-    "platform-exporter": ("python3-cryptography", "python3-prometheus-client", "python3-psycopg2"),
-    "prometheus": ("prometheus", "promtool"),
-    "rabbitmq": ("rabbitmq-server",),
-    "redis": ("valkey-server", "valkey-tools"),
-    "valkey": ("valkey-server", "valkey-tools"),
-}
 # Valkey speaks the protocol of Redis.
 EXPORTERS = {"valkey": "redis"}
 
@@ -33,7 +22,7 @@ def packages_view(host: Host, model: Model) -> list[str]:
         package
         for component in model.components
         if component.runs_on(host, model)
-        for package in PACKAGES.get(component.name, ())
+        for package in component.packages
     }
     exporters = {f"prometheus-{EXPORTERS.get(name, name)}-exporter" for name in exporters_view(host, model)}
     return sorted(found | exporters)

@@ -17,7 +17,14 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.model.copies impor
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.environment.env_files import read_env_file
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.merge import merged
 
-from tandem_cli.runner.running import as_text, execute, playbook_options
+from tandem_cli.commands.common import (
+    examples,
+    has_terminal,
+    no_question_option,
+    one_service,
+    playbook_options,
+)
+from tandem_cli.runner.running import as_text, execute
 from tandem_cli.runner.syntax import Loader, errors, sources
 from tandem_cli.scaffold import catalog
 
@@ -210,11 +217,6 @@ def check_present(
         raise click.ClickException(f"{name} is in the catalog already. Next: write allow_from there")
 
 
-def has_terminal() -> bool:
-    """Return whether a person can answer questions."""
-    return sys.stdin.isatty()
-
-
 def confirm_replacement(name: str, entry: Mapping[str, Any], yes: bool) -> None:
     """Ask before the database of a copy is replaced. Pipelines are asked only if it looks like the real service."""
     if entry.get("routes") and entry.get("allow_from") is None:
@@ -245,8 +247,8 @@ def hook_of(given: str | None, yes: bool) -> str | None:
     return str(Path(found).resolve()) if found else None
 
 
-@click.command("copy")
-@click.argument("service")
+@click.command(epilog=examples("copy web staging", "copy web staging --data"))
+@one_service
 @click.argument("suffix")
 @click.option("--hostname", metavar="NAME", help="Its host name.  [default: SUFFIX before that of SERVICE]")
 @click.option(
@@ -263,7 +265,7 @@ def hook_of(given: str | None, yes: bool) -> str | None:
     type=click.Path(exists=True, dir_okay=False),
     help=f"Program or SQL file that replaces personal values.  [default: {' or '.join(HOOKS)}]",
 )
-@click.option("-y", "--yes", is_flag=True, help="Do not ask.")
+@no_question_option
 @playbook_options
 def copy(
     service: str,
@@ -275,9 +277,10 @@ def copy(
     yes: bool,
     **options: Any,
 ) -> None:
-    """Add a copy of SERVICE to the catalog: SERVICE-SUFFIX, with an own release, database, secrets and host name.
+    """Add a copy of a service to the catalog, for staging.
 
-    It sends no mails of SERVICE, consumes none of its events, and does not write into its files.
+    SERVICE-SUFFIX has its own release, database, secrets and host name. It sends no mails of SERVICE, consumes none of
+    its events, and does not write into its files.
     """
     if not SUFFIX.fullmatch(suffix):
         raise click.UsageError(

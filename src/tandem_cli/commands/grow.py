@@ -12,7 +12,12 @@ from typing import Any
 import click
 import yaml
 
-from tandem_cli.runner.running import change, playbook_options, yes_option
+from tandem_cli.commands.common import (
+    examples,
+    playbook_options,
+    yes_option,
+)
+from tandem_cli.runner.running import change
 from tandem_cli.runner.syntax import Loader
 from tandem_cli.scaffold.addressing import address_variables, private_network
 from tandem_cli.scaffold.hosts import hosts_text, servers_of
@@ -84,10 +89,15 @@ def added(inventory: Path, hosts: list[str], datacenters: int) -> dict[Path, str
     return texts
 
 
-@click.command()
+def new_hosts(value: str | None) -> str | None:
+    """Accept the addresses or aliases of new hosts. Raises `BadParameter`."""
+    return value and hosts_text(value, MOST)
+
+
+@click.command(epilog=examples("grow --hosts '192.0.2.20 192.0.2.30'", "grow"))
 @click.option(
     "--hosts",
-    callback=lambda _, __, value: value and hosts_text(value, MOST),
+    callback=lambda _, __, value: new_hosts(value),
     help="Addresses of the new hosts, or aliases in ~/.ssh/config: one in a second datacenter, and a small one on a "
     "third site, which only votes.",
 )
@@ -101,9 +111,10 @@ def added(inventory: Path, hosts: list[str], datacenters: int) -> dict[Path, str
 @yes_option
 @playbook_options
 def grow(hosts: str | None, datacenters: int, **options: Any) -> None:
-    """Deploy the hosts that were added to a smaller platform, without an interruption. Run it again if it fails.
+    """Grow a smaller platform without an interruption.
 
-    --hosts adds them to the inventory that `tandem new` has written for one host.
+    It deploys the hosts that were added to the inventory. --hosts adds them to the one that `tandem new` has written
+    for one host. If it fails, run it again.
     """
     if not hosts:
         change("grow", "grow", options)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import os
 import re
+import shutil
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
@@ -14,6 +15,10 @@ from typing import Any
 import click
 import yaml
 
+from tandem_cli.commands.common import (
+    examples,
+)
+from tandem_cli.runner import collection
 from tandem_cli.runner.running import execute
 from tandem_cli.scaffold import catalog
 from tandem_cli.scaffold.addressing import address_variables, private_network
@@ -33,6 +38,7 @@ from tandem_cli.scaffold.locks import lock_packages
 from tandem_cli.scaffold.networks import networks, outside, own_addresses
 from tandem_cli.scaffold.projects import read_application
 
+EXAMPLES = collection.FOLDER / "examples"
 CATALOG = "inventory/group_vars/all/services.yml"
 SECRETS = "inventory/.secrets"
 EMPTY_CATALOG = """\
@@ -291,7 +297,23 @@ def check(folder: Path, servers: Mapping[str, Server | None], compose: Import | 
     click.echo(f"The inventory is valid. Next: {enter}tandem deploy --check")
 
 
-@click.command()
+def copy_example(name: str, folder: Path) -> str:
+    """Copy an example application into the platform's folder, unless it is there, and return its path."""
+    target = folder / name
+    if not target.exists():
+        try:
+            shutil.copytree(EXAMPLES / name, target, ignore=shutil.ignore_patterns("__pycache__"))
+        except OSError as error:
+            raise click.ClickException(f"{target}: {error.strerror}") from None
+        click.echo(f"Copied the example to {target}")
+    return str(target)
+
+
+@click.command(
+    epilog=examples(
+        "new shop --example flask", "new shop --app ~/code/shop", "new shop --compose compose.yml"
+    )
+)
 @click.argument("folder", type=click.Path(file_okay=False, path_type=Path))
 @click.option(
     "--name", callback=optional(domain_name), help="Public name of your services, such as shop.example.org."
@@ -317,6 +339,11 @@ def check(folder: Path, servers: Mapping[str, Server | None], compose: Import | 
     multiple=True,
     type=click.Path(),
     help="Folder of an application, or a program; can be repeated. Empty: none yet.",
+)
+@click.option(
+    "--example",
+    type=click.Choice(["channels", "django", "events", "fastapi", "flask", "go", "node"]),
+    help="Copy an example application into FOLDER, and add it as with --app.",
 )
 @click.option(
     "--compose",
@@ -356,6 +383,7 @@ def new(
     datacenters: int | None,
     observability: bool | None,
     apps: tuple[str, ...],
+    example: str | None,
     compose_files: tuple[Path, ...],
     profiles: tuple[str, ...],
     hostname: str | None,
@@ -363,7 +391,11 @@ def new(
     operators: str | None,
     user: str | None,
 ) -> None:
-    """Create an inventory and a service catalog in FOLDER, or add applications to them, and validate them."""
+    """Create a platform's inventory, or add an application to it.
+
+    It reads the application's project, writes the service catalog into FOLDER, validates it, and examines the servers.
+    """
+    apps += (copy_example(example, folder),) if example else ()
     compose = read_compose(compose_files, profiles, folder, hostname, bool(apps))
     applications = [] if compose else read_all(apps, folder, groups or None, hostname)
     if not (folder / HOSTS).exists() or not (folder / PLATFORM).exists():

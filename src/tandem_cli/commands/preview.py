@@ -7,13 +7,20 @@ from typing import Any
 
 import click
 
-from tandem_cli.runner.running import as_text, playbook_options, run
+from tandem_cli.commands.common import (
+    confirm_on_terminal,
+    examples,
+    json_option,
+    no_question_option,
+    playbook_options,
+)
+from tandem_cli.runner.running import as_text, run
 
 # The components that a new service concerns. Metrics and logs need no change.
 TAGS = "certificates,firewall,postgres,rabbitmq,valkey,redis,haproxy,services,nginx,dns"
 
 
-@click.command()
+@click.command(epilog=examples("preview feature/cart", "preview", "preview feature/cart --remove"))
 @click.argument("branch", required=False)
 @click.option("--remove", is_flag=True, help="Remove the preview of BRANCH, with its database.")
 @click.option("--service", metavar="NAME", help="The service of the catalog, if several have routes.")
@@ -34,6 +41,8 @@ TAGS = "certificates,firewall,postgres,rabbitmq,valkey,redis,haproxy,services,ng
     is_flag=True,
     help="The code is your own: build it like a service of the catalog, with your files and logins.",
 )
+@json_option
+@no_question_option
 @playbook_options
 def preview(
     branch: str | None,
@@ -44,10 +53,10 @@ def preview(
     trusted: bool,
     **options: Any,
 ) -> None:
-    """Deploy BRANCH as a preview, with a host name and a database of its own; without BRANCH, list all previews.
+    """Deploy a branch as a preview, or list the previews.
 
-    The settings are those of the service in the catalog. The code is that of the branch, also if another one is checked
-    out. Run it again after a change.
+    A preview has a host name and a database of its own, and the settings of the service in the catalog. The code is
+    that of BRANCH, also if another one is checked out. Run it again after a change.
     """
     given = remove or service or app or expires or trusted
     if branch is None and given:
@@ -62,6 +71,10 @@ def preview(
         raise click.UsageError("The name of BRANCH is not UTF-8. Next: rename it.") from None
     if remove and (app or expires):
         raise click.UsageError("--app and --expires are not for --remove.")
+    if options["as_json"]:
+        raise click.UsageError("--json is for the list, without BRANCH.")
+    if remove:
+        confirm_on_terminal(f"Remove the preview of {branch}, with its database?", options)
     run(
         "preview",
         {**options, "tags": TAGS},

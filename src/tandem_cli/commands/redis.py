@@ -9,12 +9,21 @@ from typing import Any
 
 import click
 
-from tandem_cli.runner.running import as_text, execute, playbook_options, run
+from tandem_cli.commands.common import (
+    examples,
+    no_question_option,
+    one_service,
+    playbook_options,
+)
+from tandem_cli.runner.running import as_text, execute, run
 from tandem_cli.runner.terminal import connect_terminal
 
 
-@click.command(context_settings={"ignore_unknown_options": True})
-@click.argument("service")
+@click.command(
+    context_settings={"ignore_unknown_options": True},
+    epilog=examples("redis web", "redis web LLEN jobs", "redis web --import dump.rdb"),
+)
+@one_service
 @click.argument("command", nargs=-1)
 @click.option(
     "--import",
@@ -29,12 +38,12 @@ from tandem_cli.runner.terminal import connect_terminal
 @click.option("--promote", is_flag=True, help="Make the copy of --host the primary, even if it is outdated.")
 @click.option("--delete", is_flag=True, help="Delete the data of a Redis that is no longer in the catalog.")
 @click.option("--host", metavar="HOST", help="Whose copy or backups; default: the host with the primary.")
-@click.option("-y", "--yes", is_flag=True, help="Do not ask.")
+@no_question_option
 @playbook_options
 def redis(service: str, command: Sequence[str], yes: bool, **options: Any) -> None:
-    """Open a shell for the Redis of SERVICE, or run one COMMAND, as in `tandem redis shop LLEN jobs`.
+    """Open a shell for the Redis of a service, or replace its data.
 
-    The options that change its data show a plan and ask first.
+    With COMMAND, it runs only that. The options that change its data show a plan and ask first.
     """
     file, to, host = (options.pop(name) for name in ("file", "to", "host"))
     verbs = [verb for verb in ("restore", "promote", "delete") if options.pop(verb)] + ["import"] * bool(file)

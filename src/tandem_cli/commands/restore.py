@@ -8,10 +8,23 @@ from typing import Any
 
 import click
 
-from tandem_cli.runner.running import as_text, execute, playbook_options, run
+from tandem_cli.commands.common import (
+    confirm,
+    examples,
+    no_question_option,
+    playbook_options,
+)
+from tandem_cli.runner.running import as_text, execute, run
 
 
-@click.command()
+@click.command(
+    epilog=examples(
+        "restore --database web --to '2026-12-31 23:59:59'",
+        "restore --to '2026-12-31 23:59:59'",
+        "restore --volume web:/uploads",
+        "restore --latest --host node1",
+    )
+)
 @click.option(
     "--to",
     metavar="TIME",
@@ -22,19 +35,35 @@ from tandem_cli.runner.running import as_text, execute, playbook_options, run
     "--table", multiple=True, metavar="TABLE", help="Copy only this table of the database. Repeatable."
 )
 @click.option("--volume", metavar="SERVICE:PATH", help="Restore this folder of a service instead.")
-@click.option("--host", metavar="HOST", help="Whose folder, if several hosts have the volume.")
-@click.option("-y", "--yes", is_flag=True, help="Do not ask.")
+@click.option(
+    "--latest", is_flag=True, help="All database nodes are lost: restore the newest state, and deploy."
+)
+@click.option("--backups-at", metavar="TIME", help="With --latest: use the S3 store as it was then, in UTC.")
+@click.option(
+    "--host",
+    metavar="HOST",
+    help="Whose folder, if several hosts have the volume. With --latest: the first host of the group data.",
+)
+@no_question_option
 @playbook_options
-def restore(yes: bool, **given: Any) -> None:
-    """Restore all databases to a moment, a copy of one database, or a volume of a service.
+def restore(latest: bool, backups_at: str | None, **given: Any) -> None:
+    """Restore databases, tables or a volume from the backups.
 
-    With --database, nothing is replaced: its tables of that moment are copied into a new schema, and all services
-    continue. A volume is restored from its newest backup with files.
+    With --to alone, all databases return to that moment. With --database, nothing is replaced: its tables of that
+    moment are copied into a new schema, and all services continue.
+    A volume is restored from its newest backup with files.
 
     Shows a plan and asks first. If it fails, run it again.
     """
     names = ("to", "database", "table", "volume", "host")
     to, database, tables, volume, host = (given.pop(name) for name in names)
+    if latest:
+        if to or database or tables or volume or not host:
+            raise click.UsageError("--latest needs --host HOST, and takes no --to, --database or --volume.")
+        confirm(f"Restore the newest state of all databases on {host}, and deploy the platform?", given)
+        run("restore_latest", given, confirm=host, backups_at=backups_at)
+    if backups_at:
+        raise click.UsageError("--backups-at is for --latest.")
     _check(to, database, tables, volume, host)
     variables = {"to": to, "database": database, "volume": volume, "host": host}
     variables["tables"] = [as_text(table) for table in tables] or None
@@ -42,7 +71,7 @@ def restore(yes: bool, **given: Any) -> None:
     plan = "restore_plan" if playbook == "restore" else playbook
     if code := execute(plan, given, plays=False, **variables):
         sys.exit(code)
-    if not (yes or given["check"]):
+    if not (given["yes"] or given["check"]):
         click.confirm("Restore?", abort=True)
     run(playbook, given, **variables, confirm=database or volume or to)
 

@@ -10,13 +10,24 @@ from typing import Any, NoReturn
 
 import click
 
-from tandem_cli.runner.running import as_text, execute, playbook_options, run, yes_option
+from tandem_cli.commands.common import (
+    Group,
+    confirm,
+    examples,
+    json_option,
+    no_question_option,
+    one_service,
+    playbook_options,
+    reading_options,
+    yes_option,
+)
+from tandem_cli.runner.running import as_text, execute, run
 from tandem_cli.runner.secret_files import private_file, value_of
 
 
-@click.group()
+@click.group(cls=Group, epilog=examples("secrets set web api_key", "secrets rotate --all"))
 def secrets() -> None:
-    """Provide secrets of services, such as the key of an external API."""
+    """Set, show and rotate passwords and keys."""
 
 
 def store_secret(options: dict[str, Any], service: str, name: str, file: Path) -> NoReturn:
@@ -32,16 +43,17 @@ def store_secret(options: dict[str, Any], service: str, name: str, file: Path) -
     sys.exit(code)
 
 
-@secrets.command("list")
+@secrets.command("list", epilog=examples("secrets list", "secrets list web"))
 @click.argument("service", required=False)
-@playbook_options
+@json_option
+@reading_options
 def list_secrets(service: str | None, **options: Any) -> None:
     """List the secrets of all services, or of SERVICE, without their values."""
     run("secrets", options, plays=False, service=service)
 
 
-@secrets.command("set")
-@click.argument("service")
+@secrets.command("set", epilog=examples("secrets set web api_key", "secrets set web api_key < key.txt"))
+@one_service
 @click.argument("name")
 @playbook_options
 def set_secret(service: str, name: str, **options: Any) -> None:
@@ -55,8 +67,8 @@ def set_secret(service: str, name: str, **options: Any) -> None:
         store_secret(options, service, name, file)
 
 
-@secrets.command("edit")
-@click.argument("service")
+@secrets.command("edit", epilog=examples("secrets edit web api_key"))
+@one_service
 @click.argument("name")
 @playbook_options
 def edit_secret(service: str, name: str, **options: Any) -> None:
@@ -73,29 +85,33 @@ def edit_secret(service: str, name: str, **options: Any) -> None:
         store_secret(options, service, name, file)
 
 
-@secrets.command()
+@secrets.command(epilog=examples("secrets show services/web/api_key"))
 @click.argument("name")
-@playbook_options
+@reading_options
 def show(name: str, **options: Any) -> None:
     """Print any secret of the platform, such as gateway/clients/partner or victorialogs/HOST."""
     print_value(options, step="show", secret=name)
 
 
-@secrets.command()
+@secrets.command(epilog=examples("secrets rotate", "secrets rotate databases", "secrets rotate --all"))
 @click.argument("name", nargs=-1)
 @click.option("--all", "everything", is_flag=True, help="Change all of them.")
 @click.option("--revoke", is_flag=True, help="Reject the old keys of API clients, which have their new ones.")
+@json_option
 @yes_option
 @playbook_options
 def rotate(name: Sequence[str], everything: bool, revoke: bool, **options: Any) -> None:
-    """Change passwords and keys without an outage: those of each NAME, or --all. Without both, list them.
+    """Change passwords and keys without an outage.
 
-    It deploys the platform several times. After an interruption, run it again.
+    Without NAME and --all, it lists them. It deploys the platform several times.
+    After an interruption, run it again.
     """
     if everything == bool(name):
         if name or revoke:
             raise click.UsageError("Write either NAME or --all.")
         run("secrets", options, plays=False, step="rotation")
+    if options["as_json"]:
+        raise click.UsageError("--json is for the list, without NAME and --all.")
     begin, state = True, "again"
     with private_file() as file:
         while state == "again":
@@ -113,17 +129,37 @@ def rotate(name: Sequence[str], everything: bool, revoke: bool, **options: Any) 
             begin, state = False, file.read_text(encoding="utf-8")
 
 
-@secrets.command("recovery-key")
+@secrets.command(epilog=examples("secrets rotate-signing-key users/jwt_key"))
+@click.argument("key", metavar="SERVICE/SECRET")
+@click.option("--retire", is_flag=True, help="Instead, stop accepting the previous key.")
+@no_question_option
 @playbook_options
+def rotate_signing_key(key: str, retire: bool, **options: Any) -> None:
+    """Change the key with which a service signs tokens.
+
+    Users stay logged in: the previous key is accepted until the next rotation, or until --retire.
+    """
+    confirm(f"Reject the tokens of the previous {key}?" if retire else f"Change {key}?", options)
+    run("rotate_signing_key", options, signing_key=key, confirm=key, retire=retire or None)
+
+
+@secrets.command("recovery-key", epilog=examples("secrets recovery-key"))
+@reading_options
 def recovery_key(**options: Any) -> None:
-    """Print the recovery key, which decrypts all secrets. Colleagues enter it at `tandem secrets join`."""
+    """Print the recovery key, which decrypts all secrets.
+
+    Colleagues enter it at `tandem secrets join`.
+    """
     print_value(options, step="recovery_key")
 
 
-@secrets.command()
+@secrets.command(epilog=examples("secrets join"))
 @playbook_options
 def join(**options: Any) -> None:
-    """Ask for the recovery key, or read it from the standard input, and fetch the platform's secrets from its hosts."""
+    """Fetch the platform's secrets from its hosts to this machine.
+
+    It asks for the recovery key, or reads it from the standard input.
+    """
     with private_file() as file:
         file.write_text(ask("Recovery key", input_lines()), encoding="utf-8")
         code = execute("secrets", options, plays=False, step="join", file=str(file))
@@ -132,7 +168,7 @@ def join(**options: Any) -> None:
     sys.exit(code)
 
 
-@secrets.command()
+@secrets.command(epilog=examples("secrets restore --s3", "secrets restore /mnt"))
 @click.argument("path", required=False, type=click.Path(resolve_path=True))
 @click.option("--s3", is_flag=True, help="Get the copy from the S3 store of platform_backups.s3.")
 @click.option(
@@ -140,8 +176,9 @@ def join(**options: Any) -> None:
 )
 @playbook_options
 def restore(path: str | None, s3: bool, at: str | None, **options: Any) -> None:
-    """Restore the secret store from PATH or from the S3 store, when all hosts are lost. Otherwise use `join`.
+    """Restore the secret store when all hosts are lost.
 
+    While a host runs, use `join`.
     PATH is the mounted disk of a host, or its file secrets.vault. It asks for the recovery key, and with --s3 for the
     secret key of the store; or it reads them from the standard input, a line each.
     """

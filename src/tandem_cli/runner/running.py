@@ -10,7 +10,6 @@ import signal
 import subprocess
 import sys
 import time
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NoReturn
 
@@ -25,27 +24,6 @@ UNLOCK_SECONDS = 10
 # Playbooks and their verbs, which are also tags, with a part in `playbooks/reads`.
 READING = {("status", None), ("service", "ps"), ("service", "releases"), ("service", "logs")}
 
-# As those of ansible-playbook.
-OPTIONS = (
-    click.option("-i", "--inventory", multiple=True, metavar="PATH", help="Inventory; default: as Ansible."),
-    click.option("-l", "--limit", metavar="HOSTS", help="Act only on these hosts."),
-    click.option("-e", "--extra-vars", multiple=True, metavar="VARS", help="Further variables."),
-    click.option("-C", "--check", is_flag=True, help="Predict the changes, and make none."),
-    click.option("-D", "--diff", is_flag=True, help="Show the differences in files."),
-    click.option("-K", "--ask-become-pass", is_flag=True, help="Ask for the password of sudo at once."),
-    click.option("-v", "--verbose", count=True, help="Show the output of Ansible; -vvv for more."),
-)
-yes_option = click.option(
-    "-y", "--yes", "assume_yes", is_flag=True, help="Do not ask before something is removed or reverted."
-)
-
-
-def playbook_options(function: Callable[..., Any]) -> Callable[..., Any]:
-    """Add the options that every command passes to ansible-playbook."""
-    for option in reversed(OPTIONS):
-        function = option(function)
-    return function
-
 
 def arguments(options: dict[str, Any], variables: dict[str, Any]) -> list[str]:
     """Return the options and variables as arguments of ansible-playbook."""
@@ -54,6 +32,7 @@ def arguments(options: dict[str, Any], variables: dict[str, Any]) -> list[str]:
     found += [f"--{flag}" for flag in ("check", "diff") if options[flag]]
     found += ["-" + "v" * options["verbose"]] if options["verbose"] else []
     variables = {**variables, "assume_yes": options.get("assume_yes") or None}
+    variables["output_format"] = "json" if options.get("as_json") else None
     given = {name: value for name, value in variables.items() if value not in (None, "")}
     found += [f"--extra-vars={json.dumps(given)}"] if given else []
     return found + [f"--extra-vars={text}" for text in options["extra_vars"]]
@@ -101,8 +80,11 @@ def execute(playbook: str, options: dict[str, Any], plays: bool = True, **variab
         return 1
     log = os.environ.get("ANSIBLE_LOG_PATH") or str(new_log(playbook))
     environment = {
-        "ANSIBLE_STDOUT_CALLBACK": "default" if options["verbose"] else f"{collection.NAME}.progress",
+        "ANSIBLE_STDOUT_CALLBACK": "default"
+        if options["verbose"] and not options.get("as_json")
+        else f"{collection.NAME}.progress",
         "TANDEM_SHOW_PLAYS": str(plays),
+        **({"ANSIBLE_VERBOSE_TO_STDERR": "True"} if options.get("as_json") else {}),
         **os.environ,
         **utf8(),
         "ANSIBLE_LOG_PATH": log,

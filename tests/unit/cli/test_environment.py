@@ -7,6 +7,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from ansible_collections.tandem.platform.plugins.plugin_utils.controller.version import collection_version
 
 ROOT = Path(__file__).resolve().parents[3]
 LOCALE = ("LANG", "LC_ALL", "LC_CTYPE")
@@ -36,7 +37,7 @@ def tandem(tmp_path):
 def test_commands_work_in_any_locale(tandem, tmp_path, locale):
     inventory = tmp_path / "inventory.yml"
     inventory.write_text("platform: {hosts: {one: {platform_name: Zürich}}}")
-    done = tandem("config", f"-i{inventory}", ANSIBLE_COLLECTIONS_PATH=str(ROOT / "collections"), **locale)
+    done = tandem("config", f"-i{inventory}", **locale)
     assert done.returncode == 2, done.stderr
     assert "platform_name: 'Zürich' is not a DNS label" in done.stderr
 
@@ -54,24 +55,22 @@ def collection(tmp_path):
     return install
 
 
-def test_both_versions_are_shown(tandem):
-    shown = tandem("--version", ANSIBLE_COLLECTIONS_PATH=str(ROOT / "collections")).stdout
-    command, collection = shown.splitlines()
-    assert collection.startswith(f"tandem.platform {command.removeprefix('tandem ')} (")
+def test_the_version_names_the_commit(tandem):
+    done = tandem("--version")
+    assert done.stdout.splitlines()[0] == f"tandem {collection_version()}"
+    assert str(ROOT) in done.stdout and not done.stderr
 
 
-def test_different_versions_are_pointed_out(tandem, collection):
-    shown = tandem("--version", ANSIBLE_COLLECTIONS_PATH=collection("0.0.7")).stdout
-    assert "tandem.platform 0.0.7 (" in shown
-    assert "pip install --upgrade git+file:///" in shown
-    assert "ansible-galaxy collection install --force git+file:///" in shown
-
-
-def test_a_missing_collection_is_named_with_its_installation(tandem):
-    command = "ansible-galaxy collection install git+file:///"
-    for done in (tandem("config", "-ihost,"), tandem("--version")):
-        assert f"Next: {command}" in done.stdout + done.stderr
-    assert f"Next: LC_ALL=C.UTF-8 {command}" in tandem("--version", LC_ALL="C").stdout
+def test_another_copy_of_the_collection_is_noticed_and_not_used(tandem, collection, tmp_path):
+    path, inventory = collection("0.0.7"), tmp_path / "inventory.yml"
+    shown = tandem("--version", ANSIBLE_COLLECTIONS_PATH=path).stderr
+    assert (
+        f"{path}/ansible_collections/tandem/platform is another copy of tandem.platform, version 0.0.7"
+        in shown
+    )
+    inventory.write_text("platform: {hosts: {one: {platform_name: A}}}")
+    done = tandem("status", f"-i{inventory}", ANSIBLE_COLLECTIONS_PATH=path, LC_ALL="C.UTF-8")
+    assert "platform_name: 'A' is not a DNS label" in done.stderr
 
 
 def test_a_missing_inventory_is_an_error(tandem):

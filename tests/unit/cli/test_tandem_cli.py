@@ -18,6 +18,7 @@ from tests.unit.cli.conftest import Playbook
 
 ROOT = Path(__file__).resolve().parents[3]
 POPEN = subprocess.Popen
+text = running.as_text
 
 
 @pytest.mark.parametrize(
@@ -44,6 +45,21 @@ POPEN = subprocess.Popen
         ),
         (["config", "catalog"], "config", {"view": "catalog"}),
         (["status"], "status", None),
+        (["status", "--json"], "status", {"output_format": "json"}),
+        (
+            ["logs", "a", "b", "--since", "1h", "--grep", "{{ x }}"],
+            "service",
+            {"verb": "logs", "service": "a,b", "follow": 0, "since": text("1h"), "grep": text("{{ x }}")},
+        ),
+        (["down", "orders"], "service", {"verb": "down", "service": "orders"}),
+        (["maintenance", "on", "a", "b"], "maintenance", {"state": "on", "service": "a,b"}),
+        (["maintenance", "off"], "maintenance", {"state": "off"}),
+        (["cache", "purge", "/a/"], "cache_purge", {"path": text("/a/")}),
+        (["cache", "purge", "web"], "cache_purge", {"service": "web"}),
+        (["db", "promote"], "postgres_promote", None),
+        (["db", "promote", "spb1", "-y"], "postgres_promote", {"confirm": "spb1"}),
+        (["hosts", "add"], "grow", None),
+        (["backups", "fetch", "wit1", "--yes"], "restore_backups", {"confirm": "wit1"}),
         (["switchover", "--to", "spb1"], "postgres_switchover", {"to": "spb1"}),
         (["updates"], "updates", None),
         (["updates", "--reboot"], "updates", {"reboot": True}),
@@ -92,7 +108,7 @@ def test_commands_run_playbooks(run, words, playbook, variables):
     assert run(*words).exit_code == 0
     name, *extra = Playbook.command[4:]
     assert name == f"tandem.platform.{playbook}"
-    assert [json.loads(text.removeprefix("--extra-vars=")) for text in extra] == (
+    assert [json.loads(word.removeprefix("--extra-vars=")) for word in extra] == (
         [variables] if variables else []
     )
 

@@ -2,6 +2,7 @@
 
 import pytest
 import yaml
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.key import declared
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.service import Service
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.copies import earlier_previews
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.copies import entries as copies
@@ -147,8 +148,12 @@ def test_what_leads_to_other_systems(variable, value, leads):
 
 
 def test_each_key_of_the_catalog_is_decided():
-    decided = (copies.KEPT, copies.CHANGED, copies.LEFT_OUT)
-    assert sorted(key for keys in decided for key in keys) == sorted(Service.model_fields)
+    class Extended(Service):
+        nice: int = 0
+
+    assert declared(Service).keys() == Service.model_fields.keys()
+    with pytest.raises(TypeError, match=r"add Key.* of nice"):
+        declared(Extended)
 
 
 @pytest.mark.parametrize(

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import yaml
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.changes import interface
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.problems import Report
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.rules.reading import read_catalog
+from ansible_collections.tandem.platform.plugins.plugin_utils.problems import Report
 
 ROOT = Path(__file__).resolve().parents[3]
 BRANCH = "feature/{{x}}-$(id)"

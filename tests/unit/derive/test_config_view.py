@@ -30,6 +30,7 @@ def test_all_views_of_all_hosts(case):
             "cdn_purge",
             "maintenance",
             "dashboards",
+            "writable_volumes",
             "apps",
             "smoke",
             "alerts",

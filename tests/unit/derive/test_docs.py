@@ -5,12 +5,14 @@ import re
 import pytest
 from ansible_collections.tandem.platform.plugins.plugin_utils.component import load_components
 from ansible_collections.tandem.platform.plugins.plugin_utils.components.rabbitmq import RETRY_DELAYS_MS
+from ansible_collections.tandem.platform.plugins.plugin_utils.model import reference
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog import entries as catalog
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.service_names import (
     BROKER_NAMES,
     VALKEY_NAMES,
 )
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform import settings, timeout_profiles
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.schema import Strict
 from ansible_collections.tandem.platform.plugins.plugin_utils.output.config_view import PLATFORM_VIEWS
 
 from tools import keys, ports
@@ -18,7 +20,9 @@ from tools import keys, ports
 
 def models(model):
     """Return a model and those of its keys, at every depth."""
-    inner = [found for field in model.model_fields.values() for _, found in keys.models_in(field.annotation)]
+    inner = [
+        found for field in model.model_fields.values() for _, found in reference.models_in(field.annotation)
+    ]
     return {model}.union(*map(models, inner))
 
 
@@ -52,11 +56,11 @@ def test_keys_of_a_model(words, model):
 
 
 def test_a_key_without_a_description_is_an_error():
-    class Undescribed(keys.Strict):
+    class Undescribed(Strict):
         key: int = 1
 
     with pytest.raises(ValueError, match=r"Undescribed.key has no description"):
-        list(keys.rows(Undescribed, ["key"], "", set()))
+        list(reference.described(Undescribed, ["key"]))
 
 
 def test_variables(words):

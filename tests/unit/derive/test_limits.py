@@ -10,7 +10,7 @@ import pytest
 import yaml
 from ansible_collections.tandem.platform.plugins.plugin_utils.model import plain
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.environment.env_files import read_env_file
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.problems import Report
+from ansible_collections.tandem.platform.plugins.plugin_utils.problems import Report
 from click.testing import CliRunner
 
 from tandem_cli import commands

@@ -1,8 +1,8 @@
 """What a part takes from its parent, the relays that are derived, and how both are run."""
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.problems import Report
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.rules.reading import read_catalog
+from ansible_collections.tandem.platform.plugins.plugin_utils.problems import Report
 
 
 def views(shop, host="msk-app1"):

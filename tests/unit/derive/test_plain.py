@@ -1,7 +1,7 @@
 """Variables as plain data: evaluated one by one, so that one that fails is named and the others are read."""
 
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.plain import Plainer
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.problems import Report
+from ansible_collections.tandem.platform.plugins.plugin_utils.problems import Report
 
 
 class Lazy(dict):

@@ -1,11 +1,6 @@
 """All problems at once, each readable; the nearest known word; warnings."""
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.problems import (
-    Problem,
-    nearest,
-    shown,
-    text_of,
-)
+from ansible_collections.tandem.platform.plugins.plugin_utils.problems import Problem, nearest, shown, text_of
 
 
 def test_all_problems_are_reported_at_once(case):

@@ -2,7 +2,7 @@
 
 import pytest
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform.quorum import check_voters
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.problems import Report
+from ansible_collections.tandem.platform.plugins.plugin_utils.problems import Report
 
 
 @pytest.mark.parametrize(

@@ -1,7 +1,7 @@
 """Ansible must not read the secrets' folder as inventory."""
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.problems import Report
+from ansible_collections.tandem.platform.plugins.plugin_utils.problems import Report
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.folder import (
     check_secrets_folder,
     is_read_as_inventory,

@@ -11,7 +11,7 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform.tim
     check_safety,
     choose,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.problems import Report
+from ansible_collections.tandem.platform.plugins.plugin_utils.problems import Report
 
 
 @pytest.mark.parametrize("name", ["fast", "normal", "wide"])

@@ -3,7 +3,7 @@
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.plain import Plainer
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.problems import Problem, Report, text_of
+from ansible_collections.tandem.platform.plugins.plugin_utils.problems import Problem, Report, text_of
 
 CATALOG = """\
 ---

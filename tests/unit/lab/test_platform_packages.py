@@ -4,7 +4,7 @@ from pathlib import Path
 
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
-from ansible_collections.tandem.platform.plugins.plugin_utils.views import packages
+from ansible_collections.tandem.platform.plugins.plugin_utils.component import load_components
 
 from lab import base
 from lab.paths import PROJECT
@@ -44,5 +44,5 @@ def test_the_image_has_what_the_roles_install():
 
 
 def test_a_new_host_installs_at_once_what_the_roles_need():
-    names = {name for some in packages.PACKAGES.values() for name in some}
+    names = {name for component in load_components() for name in component.packages}
     assert names <= {*base.PLATFORM_PACKAGES}

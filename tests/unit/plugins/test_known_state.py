@@ -7,8 +7,8 @@ import pytest
 from ansible_collections.tandem.platform.plugins.action.units import read_units
 from ansible_collections.tandem.platform.plugins.module_utils.host import state
 from ansible_collections.tandem.platform.plugins.module_utils.host.systemd import Found, Wanted
-from ansible_collections.tandem.platform.plugins.plugin_utils.actions import known_state
-from ansible_collections.tandem.platform.plugins.plugin_utils.actions.known_state import KnownState
+from ansible_collections.tandem.platform.plugins.plugin_utils.sections import known_state
+from ansible_collections.tandem.platform.plugins.plugin_utils.sections.known_state import KnownState
 
 RUNNING = Found(load="loaded", active="active", sub="running", file_state="enabled")
 

@@ -98,7 +98,7 @@ def test_a_key_is_not_changed_again_at_once(key):
     key.switch()
     age(key, 890)
     present = verifiers(key)
-    with pytest.raises(SecretError, match=r"changed 89\d s ago.*run site.yml"):
+    with pytest.raises(SecretError, match=r"changed 89\d s ago.*run tandem deploy"):
         key.prepare(900)
     assert verifiers(key) == present
     assert key.state() == ["previous"]
@@ -207,7 +207,7 @@ def test_the_lookup_and_the_action_use_one_store(player):
 
     refused = player.play([step("prepare")], vars=variables)
     assert refused.rc == 2
-    assert "Next: run site.yml" in refused.output
+    assert "Next: run tandem deploy" in refused.output
     predicted = player.play([step("retire")], "--check", vars=variables)
     assert predicted.rc == 0, predicted.output
     assert player.play([step("retire")], vars=variables).rc == 0

@@ -112,7 +112,7 @@ def inventory(path: Path) -> dict[str, Any]:
     from ansible.vars.hostvars import HostVars
     from ansible.vars.manager import VariableManager
     from ansible_collections.tandem.platform.plugins.action.derive import read_inputs
-    from ansible_collections.tandem.platform.plugins.plugin_utils.model.problems import Report
+    from ansible_collections.tandem.platform.plugins.plugin_utils.problems import Report
 
     loader, report = DataLoader(), Report()
     hosts = InventoryManager(loader, [str(path)])

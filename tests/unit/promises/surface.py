@@ -153,12 +153,22 @@ def routes(root: Path) -> Items:
                     yield from keys(f"{name}.body", content["schema"], models)
 
 
+def of_model(name: str) -> Any:
+    """Return a module of the model; released versions have no folders there."""
+    package = importlib.import_module(f"{PLATFORM}.plugin_utils.model")
+    folder = Path(next(iter(package.__path__)))
+    (file,) = folder.rglob(f"{name}.py")
+    return importlib.import_module(
+        ".".join([package.__name__, *file.relative_to(folder).with_suffix("").parts])
+    )
+
+
 def settings() -> Items:
     """Yield the variables of the inventory and the keys of the catalog."""
-    model = importlib.import_module(f"{PLATFORM}.plugin_utils.model.settings")
-    profiles = importlib.import_module(f"{PLATFORM}.plugin_utils.model.timeout_profiles")
-    catalog = importlib.import_module(f"{PLATFORM}.plugin_utils.model.service")
-    names = importlib.import_module(f"{PLATFORM}.plugin_utils.model.service_names")
+    model = of_model("settings")
+    profiles = of_model("timeout_profiles")
+    catalog = of_model("service")
+    names = of_model("service_names")
     yield "host", {"all_of": list(model.HOST_VARIABLES)}
     yield "timeout profiles", {"all_of": sorted(profiles.PROFILES)}
     yield "components in depends_on", {"all_of": sorted(names.PLATFORM_COMPONENTS)}
@@ -230,8 +240,10 @@ def command(name: str, item: click.Command) -> Items:
                 all_of=sorted(parameter.opts) if option else [],
             ),
         )
-    for key, below in getattr(item, "commands", {}).items():
-        yield from command(f"{name} {key}", below)
+    # Later versions import their commands when they are used.
+    lazy = getattr(importlib.import_module("tandem_cli.commands"), "MODULES", ()) if name == "tandem" else ()
+    for key in lazy or getattr(item, "commands", {}):
+        yield from command(f"{name} {key}", item.get_command(None, key))  # type: ignore[attr-defined]
 
 
 def breaks(released: Mapping[str, Item], present: Mapping[str, Item]) -> list[str]:

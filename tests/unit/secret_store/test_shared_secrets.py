@@ -168,7 +168,7 @@ def test_an_older_version_of_tandem_is_refused(new, hosts, monkeypatch):
     ann.deploy()
     path = hosts[1].folder / "platform.json"
     path.write_text(json.dumps({**json.loads(path.read_text()), "tandem": "99.1.0"}))
-    with pytest.raises(SecretError, match=r"deployed with Tandem 99.1.0, .*pip install .*ansible-galaxy"):
+    with pytest.raises(SecretError, match=r"deployed with Tandem 99.1.0, .*install that version"):
         ann.deploy()
 
 

@@ -59,7 +59,15 @@ def test_a_part_that_fails_leaves_the_others():
     ],
 )
 def test_only_what_is_there_is_looked_at(more, part):
-    always = {"services", "certificates", "failed_units", "booting", "connections", "security_updates"}
+    always = {
+        "services",
+        "certificates",
+        "failed_units",
+        "booting",
+        "maintenance",
+        "connections",
+        "security_updates",
+    }
     assert set(platform_status.components(NONE | more)) == always | ({part} if part else set())
 
 

@@ -406,3 +406,12 @@ def test_a_missing_log_store_is_no_problem(found):
     assert report.problems == []
     (line,) = (line for line in report.lines if line.startswith("logs "))
     assert "VictoriaLogs is not installed on msk-app1; `tandem deploy` installs it" in line
+
+
+def test_maintenance_is_shown_and_is_no_problem():
+    def report(**state):
+        return status_report.report({"msk-app1": quiet(maintenance=state)}, {}, PLATFORM, NOW)
+
+    without, some = report(all=False, services=[]), report(all=False, services=["web"])
+    assert "maintenance   msk-app1: web; `tandem maintenance off` ends it" in some.lines
+    assert (some.problems, without.document["maintenance"]) == (without.problems, {})

@@ -7,30 +7,10 @@ from __future__ import annotations
 import hashlib
 from typing import Any
 
-from .service import Service, backed_up
+from .service import Service, backed_up, keys_with
 from .service_names import has_same_user
 
-# Keys of an entry that only configure its own processes. Every other key also configures other components.
-OWN_KEYS = frozenset(
-    {"app", "canary", "manager", "restart", "limits", "logging", "wsgi", "command", "missed", "timeout"}
-    | {"environment", "env_file", "secrets", "volumes", "packages", "jit", "copy_of", "depends_on"}
-    | {"image", "entrypoint", "writable"}
-    | {"build", "files", "node", "package", "python", "same_user", "working_dir"}
-)
-# Keys that services of earlier releases did not have: without a value they change nothing.
-LATER_KEYS = frozenset(
-    {
-        "allow_from",
-        "connects",
-        "container_port",
-        "isolated",
-        "networks",
-        "renamed_from",
-        "static_files",
-        "update_order",
-        "uploads",
-    }
-)
+# Keys that databases of earlier releases did not have change nothing.
 LATER_DATABASE_KEYS = {"as_owner": False, "others": [], "tls": True}  # with these values
 
 
@@ -39,8 +19,8 @@ def interface(service: Service) -> str:
 
     `playbooks/deploy.yml` deploys a service alone only while this is the same.
     """
-    unset = {key for key in LATER_KEYS if not getattr(service, key)}
-    left_out: dict[str, Any] = dict.fromkeys((*OWN_KEYS, *unset), True)
+    unset = {key for key in keys_with(affects="platform if set") if not getattr(service, key)}
+    left_out: dict[str, Any] = dict.fromkeys((*keys_with(affects="process"), *unset), True)
     left_out["database"] = {
         key for key, value in LATER_DATABASE_KEYS.items() if getattr(service.database, key, value) == value
     }

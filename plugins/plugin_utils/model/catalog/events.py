@@ -9,8 +9,8 @@ from typing import Annotated, Any, Literal
 
 from pydantic import AfterValidator, BeforeValidator, Field
 
+from ...problems import shown
 from .. import names
-from ..problems import shown
 from ..schema import Strict, wrong
 
 

@@ -10,27 +10,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ...problems import Report, Where, did_you_mean, listing, shown
 from ..names import RELAY_SUFFIX
-from ..problems import Report, Where, did_you_mean, listing, shown
+from .service import keys_with
 
-# Keys whose value is the parent's unless the part has its own.
-INHERITED = (
-    *("app", "broker", "bucket", "calls", "connects", "entrypoint", "env_file", "hosts", "image", "jit"),
-    *(
-        "limits",
-        "logging",
-        "node",
-        "packages",
-        "publishes",
-        "python",
-        "redis",
-        "secrets",
-        "valkey",
-        "volumes",
-    ),
-    *("renamed_from", "working_dir", "writable"),
-)
-FROM_PARENT = frozenset({*INHERITED, "database", "environment"})  # the last two are merged
+INHERITED = keys_with(parts="inherited")
+FROM_PARENT = frozenset(INHERITED + keys_with(parts="merged"))
 # Keys of the database that a part can't set, and those that it takes over.
 OF_PARENT_ONLY = ("as_owner", "extensions", "init", "init_command", "migrate", "name", "others", "tls")
 OF_DATABASE = ("local_port", "name", "others", "pool", "tls")

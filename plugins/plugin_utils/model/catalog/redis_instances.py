@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from ....module_utils.redis_status import DATA
-from ..problems import Report
+from ...problems import Report
 from .entries import Catalog
 from .redis import Redis
 from .service import Service

@@ -13,7 +13,7 @@ import zoneinfo
 from collections.abc import Callable
 from typing import Any
 
-from ..problems import shown
+from ...problems import shown
 from ..schema import wrong
 
 # Returns what is wrong with a calendar expression, or None when systemd takes it and it comes again.

@@ -18,6 +18,7 @@ from .autoscaling import MOST_INSTANCES, Autoscale
 from .events import Consumes, Event
 from .extensions import Extension
 from .image_values import InnerFolder
+from .key import Key, declared
 from .networks import Connects, Networks
 from .redis import RedisKey
 from .release_values import (
@@ -234,15 +235,30 @@ class Service(Strict):
 
     app: Annotated[
         ProjectPath,
+        Key(
+            parts="inherited",
+            copies="kept",
+            affects="process",
+            static_sites=True,
+            not_with_image="remove one of them: an image has the whole app",
+        ),
         Field(
-            description="What is installed: a folder with `pyproject.toml` and `requirements.lock`, a wheel, or "
+            description="What is installed: the folder of a Python project with locked packages, a wheel, or "
             "`name==version` ([what an app needs](services.md#what-an-app-needs)). Or a program in another language: "
             "a project for Node.js, an archive, or a single file; see [Any program](#any-program).",
             examples=["app: apps/users"],
+            json_schema_extra={"x-default": "required, except for parts and with `image`"},
         ),
     ]
     python: Annotated[
         PythonVersion | None,
+        Key(
+            parts="inherited",
+            copies="kept",
+            affects="process",
+            needs="release",
+            not_with_image="remove it: the image has its own",
+        ),
         Field(
             description='The version of Python, as in `"3.14"`; see [Runtimes](builds.md#runtimes).',
             json_schema_extra={"x-default": "Debian's"},
@@ -250,6 +266,13 @@ class Service(Strict):
     ] = None
     node: Annotated[
         NodeVersion | None,
+        Key(
+            parts="inherited",
+            copies="kept",
+            affects="process",
+            needs="release",
+            not_with_image="remove it: the image has its own",
+        ),
         Field(
             description="The major version of Node.js, as in `24`. With `python`: the build commands get it, and the "
             "packages of the app's `package.json`.",
@@ -258,6 +281,13 @@ class Service(Strict):
     ] = None
     package: Annotated[
         bool | None,
+        Key(
+            parts="own",
+            copies="kept",
+            affects="process",
+            needs="release",
+            not_with_image="remove it: the image has the whole app",
+        ),
         Field(
             description="`false`: the release has the whole folder of a Python project. `true`: only the package that "
             "its build backend makes.",
@@ -266,10 +296,17 @@ class Service(Strict):
     ] = None
     working_dir: Annotated[
         InnerPath | None,
+        Key(
+            parts="inherited",
+            copies="kept",
+            affects="process",
+            not_with_image="set WORKDIR in the Dockerfile",
+        ),
         Field(description="The folder of the app in which commands start and Python's imports begin."),
     ] = None
     files: Annotated[
         dict[ServedFolder, ProjectPath],
+        Key(parts="own", copies="kept", affects="process", needs="release"),
         Field(
             default_factory=dict,
             description="Files of the inventory's folder that each release gets, by their path in the app or image: "
@@ -280,6 +317,7 @@ class Service(Strict):
     build: Annotated[
         Build | None,
         BeforeValidator(not_of_compose),
+        Key(parts="own", copies="kept", affects="process", needs="release"),
         Field(
             description="What runs once for each release, on a host; see [Builds](builds.md). With `image`, "
             "the options of its Dockerfile."
@@ -287,13 +325,16 @@ class Service(Strict):
     ] = None
     hosts: Annotated[
         str,
+        Key(parts="inherited", copies="kept", affects="platform"),
         Field(
             description="An inventory group, whose hosts are all in group `app`. Not for static sites.",
             examples=["hosts: app"],
+            json_schema_extra={"x-default": "required, except for parts and static sites"},
         ),
     ]
     manager: Annotated[
         Literal["systemd", "supervisord"],
+        Key(parts="own", copies="kept", affects="process"),
         Field(
             description="`systemd` or `supervisord` ([differences](services.md#supervisord)). After a change, the "
             "service moves without a failed request."
@@ -301,6 +342,7 @@ class Service(Strict):
     ] = "systemd"
     restart: Annotated[
         Restart,
+        Key(parts="own", copies="kept", affects="process"),
         Field(
             description="`no`, `on-failure`, `on-failure:N` (at most N times in ten minutes), `always`, "
             "`unless-stopped`."
@@ -308,17 +350,25 @@ class Service(Strict):
     ] = "always"
     limits: Annotated[
         Limits,
+        Key(parts="inherited", copies="kept", affects="process"),
         Field(
             default_factory=Limits,
             description="What one instance may use; with supervisord, their sum for all instances of a host.",
         ),
     ]
     logging: Annotated[
-        Logging, Field(default_factory=Logging, description="How much of its log a host keeps.")
+        Logging,
+        Key(parts="inherited", copies="kept", affects="process"),
+        Field(default_factory=Logging, description="How much of its log a host keeps."),
     ]
-    instances: Annotated[int, Field(ge=1, le=MOST_INSTANCES, description="On each host, up to 64.")] = 1
+    instances: Annotated[
+        int,
+        Key(parts="own", copies="left out", affects="platform"),
+        Field(ge=1, le=MOST_INSTANCES, description="On each host, up to 64."),
+    ] = 1
     update_order: Annotated[
         Literal["start-first", "stop-first"] | None,
+        Key(parts="own", copies="kept", affects="platform if set", needs="port"),
         Field(
             description="For a service with a port and one instance. `start-first`: a "
             "[spare instance](services.md#one-instance) serves while it restarts. `stop-first`: "
@@ -328,6 +378,7 @@ class Service(Strict):
     ] = None
     autoscale: Annotated[
         Autoscale | None,
+        Key(parts="own", copies="left out", affects="platform"),
         Field(
             description="Instead of `instances`: a number that follows the load ([autoscale.md](autoscale.md)). It "
             "needs `manager: systemd`."
@@ -335,6 +386,7 @@ class Service(Strict):
     ] = None
     port: Annotated[
         Annotated[int, Field(ge=LOWEST_PORT, le=HIGHEST_PORT)] | None,
+        Key(parts="own", copies="changed", affects="platform"),
         Field(
             description="Instance i listens on `127.0.0.1:(port + i - 1)`. 1024 to 65535. These ranges must not "
             "overlap on the whole platform, nor contain a [port of the platform](ports.md). A service without a port "
@@ -343,6 +395,14 @@ class Service(Strict):
     ] = None
     wsgi: Annotated[
         Wsgi | None,
+        Key(
+            parts="own",
+            copies="kept",
+            affects="process",
+            needs="port",
+            not_with_image="write the command that serves it, as in "
+            "[gunicorn, --bind, '127.0.0.1:${PORT}', 'shop:app']",
+        ),
         Field(
             description="The application for gunicorn, in services with a port and no command.",
             json_schema_extra={"x-default": "`NAME.wsgi:app`, with `_` for `-`"},
@@ -350,6 +410,12 @@ class Service(Strict):
     ] = None
     threads: Annotated[
         Annotated[int, Field(ge=1, le=512)] | None,
+        Key(
+            parts="own",
+            copies="kept",
+            affects="platform",
+            not_with_image="remove it: the image's own server decides",
+        ),
         Field(
             description="Threads of gunicorn; one process per instance.",
             json_schema_extra={"x-default": f"`{DEFAULT_THREADS}`"},
@@ -357,6 +423,7 @@ class Service(Strict):
     ] = None
     command: Annotated[
         Command | None,
+        Key(parts="own", copies="changed", affects="process"),
         Field(
             description="Instead of `wsgi`, and for workers: a list that starts with a console script or program of "
             "the app, with `python`, `node`, `sh`, a file such as `manage.py`, or an absolute path. "
@@ -366,6 +433,7 @@ class Service(Strict):
     ] = None
     image: Annotated[
         ProjectPath | None,
+        Key(parts="inherited", copies="kept", affects="process"),
         Field(
             description="Instead of `app`: a container image of your application, with a tag or a digest, as in "
             "`registry.example.org/shop:1.4`; an archive of `docker save`; or a folder with a `Dockerfile` "
@@ -374,6 +442,7 @@ class Service(Strict):
     ] = None
     container_port: Annotated[
         Annotated[int, Field(ge=1, le=HIGHEST_PORT)] | None,
+        Key(parts="own", copies="kept", affects="platform if set", needs="port"),
         Field(
             description="The fixed port on which the program of an image listens, as in `80`. All instances can have "
             "it; see [Ports](images.md#ports).",
@@ -382,6 +451,7 @@ class Service(Strict):
     ] = None
     entrypoint: Annotated[
         list[str] | None,
+        Key(parts="inherited", copies="changed", affects="process"),
         Field(
             description="Instead of the image's entrypoint and command, as in Compose; `[]` for none.",
             json_schema_extra={"x-default": "the image's"},
@@ -389,6 +459,7 @@ class Service(Strict):
     ] = None
     writable: Annotated[
         list[InnerFolder],
+        Key(parts="inherited", copies="kept", affects="process"),
         Field(
             default_factory=list,
             description="Folders in which the program writes: of an image, as in `[/app/tmp]`, or of an app, as in "
@@ -396,10 +467,13 @@ class Service(Strict):
         ),
     ]
     part_of: Annotated[
-        str | None, Field(description="The service that this entry belongs to; see [Parts](#parts).")
+        str | None,
+        Key(parts="own", copies="changed", affects="platform"),
+        Field(description="The service that this entry belongs to; see [Parts](#parts)."),
     ] = None
     renamed_from: Annotated[
         str | None,
+        Key(parts="inherited", copies="left out", affects="platform if set"),
         Field(
             description="Its first name, whose database, secrets and volumes it keeps; see [Rename a "
             "service](mistakes.md#rename-a-service)."
@@ -407,12 +481,14 @@ class Service(Strict):
     ] = None
     copy_of: Annotated[
         str | None,
+        Key(parts="own", copies="changed", affects="process"),
         Field(
             description="The service whose data `tandem copy --data` puts here; see [Staging](staging.md)."
         ),
     ] = None
     isolated: Annotated[
         bool,
+        Key(parts="own", copies="changed", affects="platform if set"),
         Field(
             description="`true`: it and its parts are [isolated](firewall.md#copies-and-previews), whatever "
             "`platform_firewall` says. `tandem copy` writes it."
@@ -420,13 +496,22 @@ class Service(Strict):
     ] = False
     bucket: Annotated[
         str | None,
+        Key(parts="inherited", copies="left out", affects="platform"),
         Field(description="A bucket of `platform_buckets` for files; see [Buckets](buckets.md)."),
     ] = None
     publishes: Annotated[
-        list[Event], Field(default_factory=list, description="Events of this service; see [Events](#events).")
+        list[Event],
+        Key(
+            parts="inherited",
+            copies="left out",
+            affects="platform",
+            not_with_image="publish to a virtual host of its own, with broker: own",
+        ),
+        Field(default_factory=list, description="Events of this service; see [Events](#events)."),
     ]
     consumes: Annotated[
         Consumes,
+        Key(parts="own", copies="left out", affects="platform"),
         Field(
             default_factory=dict,
             description="Events that this process consumes, as a list or a mapping; see [Events](#events).",
@@ -434,6 +519,7 @@ class Service(Strict):
     ]
     broker: Annotated[
         Literal["own"] | None,
+        Key(parts="inherited", copies="kept", affects="platform"),
         Field(
             description="`own`: a virtual host of its own in RabbitMQ, for Celery, Dramatiq and others; see [Own "
             "virtual host](#own-virtual-host)."
@@ -441,6 +527,7 @@ class Service(Strict):
     ] = None
     redis: Annotated[
         RedisKey,
+        Key(parts="inherited", copies="changed", affects="platform"),
         Field(
             description="`true`, or a mapping: it and its parts get a [Redis](redis.md) of their own that keeps its "
             "data, for jobs, sessions and channels."
@@ -448,6 +535,7 @@ class Service(Strict):
     ] = None
     valkey: Annotated[
         bool,
+        Key(parts="inherited", copies="kept", affects="platform"),
         Field(
             description="`true`: it can store cached copies in the [Valkey](valkey.md) of its own site, under keys "
             "that begin with `SERVICE:`."
@@ -455,6 +543,7 @@ class Service(Strict):
     ] = False
     schedule: Annotated[
         Schedule | None,
+        Key(parts="own", copies="left out", affects="platform"),
         Field(
             description="systemd's `OnCalendar`, in UTC or with a time zone at its end (`09:00 Europe/Moscow`). It "
             "is validated with the controller's `systemd-analyze`; without that, only common forms are accepted."
@@ -462,6 +551,7 @@ class Service(Strict):
     ] = None
     run_on: Annotated[
         Literal["one_host", "every_host"] | None,
+        Key(parts="own", copies="kept", affects="platform"),
         Field(
             description="`one_host`: [only one host](one-host.md) of the platform runs it, and another one takes over "
             "if that fails. `every_host`: each host runs it.",
@@ -470,6 +560,7 @@ class Service(Strict):
     ] = None
     missed: Annotated[
         Literal["run", "skip"] | None,
+        Key(parts="own", copies="left out", affects="process", needs="schedule"),
         Field(
             description="What happens if no host could run it in time: `run` runs it once later.",
             json_schema_extra={"x-default": "`skip`"},
@@ -477,6 +568,7 @@ class Service(Strict):
     ] = None
     timeout: Annotated[
         Seconds | None,
+        Key(parts="own", copies="left out", affects="process", needs="schedule"),
         Field(
             description="Maximum duration of a run, with `s`, `min`, `h`, as in `1h 30min`; at most 24 hours.",
             json_schema_extra={"x-default": "`15min`"},
@@ -484,6 +576,7 @@ class Service(Strict):
     ] = None
     routes: Annotated[
         list[Route],
+        Key(parts="own", copies="kept", affects="platform", needs="port", static_sites=True),
         Field(
             default_factory=list,
             description="Path prefixes on the edges. `/users/`: all paths below it. `/cart`: this path and all paths "
@@ -494,6 +587,13 @@ class Service(Strict):
     ]
     static_files: Annotated[
         dict[PublicFolder, InnerPath],
+        Key(
+            parts="own",
+            copies="kept",
+            affects="platform if set",
+            needs="port",
+            not_with_image="remove it: the image's own server gets all requests",
+        ),
         Field(
             default_factory=dict,
             description="Folders of the release that the edges serve, by path: `{/static/: staticfiles}`; see [Static "
@@ -502,6 +602,7 @@ class Service(Strict):
     ]
     uploads: Annotated[
         dict[PublicFolder, ServedFolder],
+        Key(parts="own", copies="kept", affects="platform if set", needs="port"),
         Field(
             default_factory=dict,
             description="Folders of volumes that the edges serve to everybody, by path: `{/media/: media}`; see "
@@ -510,6 +611,7 @@ class Service(Strict):
     ]
     hostnames: Annotated[
         list[DnsName],
+        Key(parts="own", copies="changed", affects="platform", needs="port", static_sites=True),
         Field(
             default_factory=list,
             description="Host names with their own paths, as in `[weather.example.org]`; see [Host "
@@ -518,6 +620,7 @@ class Service(Strict):
     ]
     allow_from: Annotated[
         list[NetworkText] | None,
+        Key(parts="own", copies="kept", affects="platform if set", static_sites=True),
         Field(
             description="The networks from which users reach its `hostnames`, as in `[192.0.2.0/24]`; `[]` is nobody. "
             "Others get status 403, for all paths of these names. Not with `ingress: haproxy`.",
@@ -526,6 +629,7 @@ class Service(Strict):
     ] = None
     redirect_from: Annotated[
         list[DnsName],
+        Key(parts="own", copies="left out", affects="platform", needs="port", static_sites=True),
         Field(
             default_factory=list,
             description="Other host names, as in `[www.example.org]`. The edges redirect their requests to the "
@@ -534,6 +638,7 @@ class Service(Strict):
     ]
     strip_prefix: Annotated[
         bool,
+        Key(parts="own", copies="kept", affects="platform", needs="port"),
         Field(
             description="`true`: the service receives paths without its route, and the route in the header "
             "`X-Forwarded-Prefix`."
@@ -541,6 +646,7 @@ class Service(Strict):
     ] = False
     ingress: Annotated[
         Literal["nginx", "haproxy"] | None,
+        Key(parts="own", copies="kept", affects="platform", needs="port", static_sites=True),
         Field(
             description="What receives the requests of users: `nginx`, or `haproxy` on an address of its own.",
             json_schema_extra={"x-default": "`nginx`"},
@@ -548,6 +654,7 @@ class Service(Strict):
     ] = None
     cache: Annotated[
         list[Route],
+        Key(parts="own", copies="kept", affects="platform", needs="port"),
         Field(
             default_factory=list,
             description="Path prefixes below its routes, in the same form, whose responses to GET and HEAD the edges "
@@ -557,6 +664,7 @@ class Service(Strict):
     ]
     health: Annotated[
         Health | None,
+        Key(parts="own", copies="kept", affects="platform", needs="port"),
         Field(
             description="Path for the health check of the load balancer; it must return 200 when the instance can "
             "process requests. The header `Host` is the first host name at which users reach the service. `tcp`: the "
@@ -566,6 +674,13 @@ class Service(Strict):
     ] = None
     static: Annotated[
         bool,
+        Key(
+            parts="own",
+            copies="kept",
+            affects="platform",
+            static_sites=True,
+            not_with_image="remove static, or name the folder of the site in `app`",
+        ),
         Field(
             description="`true`: a static site. The edges serve the files of `app`, or the output of its `npm run "
             "build`, below `routes`; no process runs."
@@ -573,20 +688,25 @@ class Service(Strict):
     ] = False
     requests: Annotated[
         Requests | None,
+        Key(parts="own", copies="kept", affects="platform", needs="port"),
         Field(description="Limits for its requests, for uploads, streams, WebSockets and long requests."),
     ] = None
     canary: Annotated[
         Canary | None,
+        Key(parts="own", copies="left out", affects="process", needs="port"),
         Field(
             description="`{}` is enough: `tandem deploy SERVICE` first starts a new release on one instance, and "
             "rolls it back if it is [worse than the others](pipeline.md#compare-a-new-release-with-the-earlier-one)."
         ),
     ] = None
     database: Annotated[
-        Database | None, Field(description="A separate database; see [Database](#database).")
+        Database | None,
+        Key(parts="merged", copies="changed", affects="platform"),
+        Field(description="A separate database; see [Database](#database)."),
     ] = None
     calls: Annotated[
         list[str],
+        Key(parts="inherited", copies="changed", affects="platform"),
         Field(
             default_factory=list,
             description="Services that it calls. The address of each is in `NAME_URL`, own site first; only hosts of "
@@ -596,6 +716,7 @@ class Service(Strict):
     ]
     connects: Annotated[
         Connects,
+        Key(parts="inherited", copies="left out", affects="platform if set"),
         Field(
             default_factory=list,
             description="What it connects to outside the platform: `internet`, and addresses or networks, as in "
@@ -604,6 +725,7 @@ class Service(Strict):
     ]
     networks: Annotated[
         Networks,
+        Key(parts="own", copies="left out", affects="platform if set"),
         Field(
             default_factory=list,
             description="As in Compose, `[app-net]`: services that share a network call each other, as with `calls`.",
@@ -611,6 +733,7 @@ class Service(Strict):
     ]
     environment: Annotated[
         Environment,
+        Key(parts="merged", copies="changed", affects="process"),
         Field(
             default_factory=dict,
             description="Variables, passed as they are written. They take precedence over `env_file`. "
@@ -620,6 +743,7 @@ class Service(Strict):
     ]
     env_file: Annotated[
         EnvFiles,
+        Key(parts="inherited", copies="left out", affects="process"),
         Field(
             default_factory=list,
             description="Files in the format of Docker Compose's env files, in the project. They can be encrypted with "
@@ -628,6 +752,7 @@ class Service(Strict):
     ]
     secrets: Annotated[
         list[Annotated[Secret, BeforeValidator(_secret)]],
+        Key(parts="inherited", copies="changed", affects="process"),
         Field(
             default_factory=list,
             description="Generated once, passed as systemd credentials (files in `$CREDENTIALS_DIRECTORY`); see "
@@ -636,6 +761,7 @@ class Service(Strict):
     ]
     volumes: Annotated[
         list[Volume],
+        Key(parts="inherited", copies="changed", affects="process"),
         Field(
             default_factory=list,
             description="`/host/path:/path:ro` or `:rw` (default). A target such as `media` is in the app's folder. "
@@ -645,6 +771,7 @@ class Service(Strict):
     ]
     same_user: Annotated[
         bool | None,
+        Key(parts="own", copies="kept", affects="process"),
         Field(
             description="`true`: a part runs as the Unix user of its service, so that both can use the files of their "
             "volumes. Each of them may then connect to all that the other may.",
@@ -653,6 +780,7 @@ class Service(Strict):
     ] = None
     packages: Annotated[
         list[Package],
+        Key(parts="inherited", copies="kept", affects="process", not_with_image="install them in the image"),
         Field(
             default_factory=list,
             description="Debian packages that it needs, as in `[nodejs, ffmpeg]`; see [Packages](#packages).",
@@ -660,13 +788,16 @@ class Service(Strict):
     ]
     jit: Annotated[
         bool,
+        Key(parts="inherited", copies="kept", affects="process"),
         Field(
             description="`true` for programs that generate machine code at run time, such as Node.js and Java: they "
-            "may have memory that is writable and executable."
+            "may have memory that is writable and executable.",
+            json_schema_extra={"x-default": "`false`; `true` with `image`, or with `node` alone"},
         ),
     ] = False
     depends_on: Annotated[
         list[str],
+        Key(parts="own", copies="changed", affects="process"),
         Field(
             default_factory=list,
             description="`postgres`, `rabbitmq` or services that start and are deployed before this one. No cycles.",
@@ -702,6 +833,14 @@ class Service(Strict):
     def uses_broker(self) -> bool:
         """Return whether it connects to the broker: for events, or to a virtual host of its own."""
         return self.has_events or self.broker is not None
+
+
+KEYS = declared(Service)
+
+
+def keys_with(**properties: object) -> tuple[str, ...]:
+    """Return the keys of an entry whose `Key` has these values, in alphabetical order."""
+    return tuple(sorted(name for name, key in KEYS.items() if properties.items() <= vars(key).items()))
 
 
 class Mount(NamedTuple):

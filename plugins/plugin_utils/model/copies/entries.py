@@ -14,7 +14,7 @@ from typing import Any
 
 from ..catalog.celery_commands import celery_scheduler
 from ..catalog.parts import declared_parents
-from ..catalog.service import is_site
+from ..catalog.service import is_site, keys_with
 from ..catalog.service_names import PLATFORM_COMPONENTS, url_name
 from ..names import PART_NAME_LENGTH, RELAY_SUFFIX, SERVICE_NAME_LENGTH
 from .commands import copied_command
@@ -23,40 +23,7 @@ from .variables import Own, copied_value, copied_variables
 
 Entries = Mapping[str, Any]
 
-# Each key of an entry is in one of these, so that somebody decides what a new one means for copies.
-KEPT = frozenset(
-    {
-        *("app", "broker", "cache", "health", "hosts", "image", "ingress", "jit"),
-        *("build", "limits", "logging", "node", "package", "python", "same_user", "static_files", "uploads"),
-        *("allow_from", "container_port", "files", "working_dir"),
-        *("manager", "packages", "requests", "restart", "routes", "run_on", "static", "strip_prefix"),
-        *("threads", "update_order", "valkey", "writable", "wsgi"),
-    }
-)
-CHANGED = frozenset(
-    {
-        "calls",
-        "command",
-        "copy_of",
-        "database",
-        "depends_on",
-        "entrypoint",
-        "environment",
-        "hostnames",
-        "isolated",
-        "part_of",
-        "port",
-        "redis",
-        "secrets",
-        "volumes",
-    }
-)
-LEFT_OUT = frozenset(
-    {
-        *("autoscale", "bucket", "canary", "connects", "consumes", "env_file", "instances", "missed"),
-        *("networks", "publishes", "redirect_from", "renamed_from", "schedule", "timeout"),
-    }
-)
+KEPT = keys_with(copies="kept")
 
 
 class NotPossible(Exception):

@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 
 from pydantic import AfterValidator, BeforeValidator, Field
 
-from ..problems import Report, shown
+from ...problems import Report, shown
 from ..project_files import ProjectFiles, absolute
 from ..schema import Strict, as_list, wrong
 

@@ -9,7 +9,7 @@ from typing import Annotated
 
 from pydantic import AfterValidator, Field
 
-from ..problems import Report, shown
+from ...problems import Report, shown
 from ..project_files import ProjectFiles, absolute
 from ..schema import Strict, wrong
 

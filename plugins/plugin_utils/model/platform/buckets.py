@@ -8,10 +8,10 @@ from typing import Annotated
 
 from pydantic import AfterValidator, Field
 
+from ...problems import Report, did_you_mean, listing, shown
 from .. import names
 from ..catalog.service import Service
 from ..catalog.service_names import BUCKET_KEY
-from ..problems import Report, did_you_mean, listing, shown
 from ..project_files import ProjectFiles, absolute
 from ..schema import Strict, wrong
 from .backups import bucket_name, endpoint, word

@@ -9,9 +9,9 @@ from typing import Annotated
 
 from pydantic import AfterValidator
 
+from ...problems import Report
 from ..catalog.entries import Catalog
 from ..catalog.service import source_kind
-from ..problems import Report
 from ..schema import wrong
 
 

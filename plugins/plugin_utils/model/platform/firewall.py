@@ -9,7 +9,7 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
-from ..problems import Report, did_you_mean, listing, shown
+from ...problems import Report, did_you_mean, listing, shown
 from ..schema import NetworkText, Strict
 
 EVERYWHERE = ("0.0.0.0/0", "::/0")

@@ -9,9 +9,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ...problems import Report, did_you_mean, listing, shown
 from .. import names
 from ..catalog.networks import is_private
-from ..problems import Report, did_you_mean, listing, shown
 from .settings import Platform
 
 CLASSES = ("edge", "app", "data", "obs", "witness")

@@ -12,7 +12,7 @@ from typing import Annotated, Any
 
 from pydantic import AfterValidator, BeforeValidator
 
-from ..problems import Report, listing, shown
+from ...problems import Report, listing, shown
 from ..project_files import ProjectFiles, absolute
 from ..schema import wrong
 

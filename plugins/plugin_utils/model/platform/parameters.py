@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ..problems import Report, shown
+from ...problems import Report, shown
 
 # Regular expressions of parameters that an inventory can't set, with the reason or the replacement. They are compared
 # with the start of "NAME VALUE", up to the end of a word.

@@ -8,11 +8,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from ....module_utils.postgres.limits import FEWEST_CONNECTIONS, STEP
+from ...problems import Report
 from ..catalog.entries import Catalog
 from ..catalog.redis_instances import instances
 from ..catalog.service import Service
 from ..catalog.spares import has_spare
-from ..problems import Report
 from .inventory import Inventory
 from .leases import platform_leases
 from .settings import MOST_CONNECTIONS, Platform

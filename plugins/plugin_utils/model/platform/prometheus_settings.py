@@ -11,7 +11,7 @@ from urllib.parse import urlsplit
 
 from pydantic import AfterValidator, Field
 
-from ..problems import Report, counted, listing, shown
+from ...problems import Report, counted, listing, shown
 from ..project_files import ProjectFiles, absolute
 from ..schema import Strict, wrong
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Mapping
 
-from ..problems import Report, counted, listing
+from ...problems import Report, counted, listing
 from .inventory import Inventory
 from .settings import Platform, PostgresSettings
 

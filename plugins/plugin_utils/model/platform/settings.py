@@ -12,10 +12,10 @@ from typing import Annotated, Any, Literal
 
 from pydantic import AfterValidator, Field, model_validator
 
+from ...problems import Report, counted, listing, shown
 from .. import names
 from ..catalog.values import DnsName
 from ..copies.previews import Previews
-from ..problems import Report, counted, listing, shown
 from ..project_files import ProjectFiles, absolute
 from ..schema import NetworkText, Strict, read, wrong
 from .acme import Acme

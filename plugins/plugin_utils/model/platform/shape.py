@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ..problems import Report, counted, listing
+from ...problems import Report, counted, listing
 from .inventory import Inventory
 from .settings import Platform
 

@@ -14,7 +14,7 @@ from typing import Annotated, Any
 
 from pydantic import Field
 
-from ..problems import Report, did_you_mean, listing, shown
+from ...problems import Report, did_you_mean, listing, shown
 from ..schema import Strict, read
 from .timeout_profiles import PROFILES, Profile, Promise
 

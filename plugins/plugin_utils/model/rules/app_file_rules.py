@@ -10,6 +10,7 @@ import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
+from ...problems import Report, shown
 from ...releases.layout import (
     BY_IMAGE,
     NODE_LOCKS,
@@ -21,7 +22,6 @@ from ...releases.layout import (
 from ...releases.locking import LOCK_NAME, lock_command, lock_file
 from ...releases.texts import decoded
 from ..catalog.service import PYTHON, Service
-from ..problems import Report, shown
 from ..project_files import ProjectFiles
 
 PINNED = r"(?mi)^{}(\[[^\]]*\])?\s*=="

@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
+from ...problems import Report, Where
 from ..catalog.service import Service
-from ..problems import Report, Where
 
 
 def check_autoscale(service: Service, where: Where, report: Report) -> None:

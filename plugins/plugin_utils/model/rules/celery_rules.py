@@ -4,10 +4,10 @@
 
 from __future__ import annotations
 
+from ...problems import Report
 from ..catalog.celery_commands import celery_scheduler
 from ..catalog.entries import Catalog
 from ..platform.inventory import Inventory
-from ..problems import Report
 
 
 def check_schedulers(catalog: Catalog, inventory: Inventory, report: Report) -> None:

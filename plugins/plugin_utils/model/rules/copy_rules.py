@@ -4,11 +4,11 @@
 
 from __future__ import annotations
 
+from ...problems import Report, listing
 from ..catalog.entries import Catalog
 from ..catalog.service_paths import behind_nginx
 from ..copies.entries import acts_alone
 from ..copies.variables import Own, Verdict, copied_value
-from ..problems import Report, listing
 
 
 def is_isolated(name: str, catalog: Catalog) -> bool:

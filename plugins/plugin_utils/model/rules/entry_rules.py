@@ -7,23 +7,19 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ...problems import Report, Where, shown
 from .. import names
 from ..catalog.parts import OF_PARENT_ONLY
-from ..catalog.service import Service, default_database
-from ..problems import Report, Where, shown
+from ..catalog.service import Service, default_database, keys_with
 from .autoscaling_rules import check_autoscale
 from .image_rules import check_image
 from .one_host_rules import check_one_host
 from .static_site_rules import check_site
 
-# Keys that need a port.
-OF_SERVING = (
-    *("cache", "canary", "container_port", "health", "hostnames", "ingress", "redirect_from"),
-    *("requests", "routes", "static_files", "strip_prefix", "update_order", "uploads", "wsgi"),
-)
-OF_RELEASES = ("build", "files", "node", "package", "python")
+OF_SERVING = keys_with(needs="port")
+OF_RELEASES = keys_with(needs="release")
+OF_TIMERS = keys_with(needs="schedule")
 VALKEYS_OWN_USER = "default"
-OF_TIMERS = ("missed", "timeout")
 
 
 def check_name(name: str, is_part: bool, report: Report) -> None:

@@ -8,13 +8,13 @@ import re
 from collections.abc import Mapping
 from contextlib import suppress
 
+from ...problems import Report, listing
 from ..catalog.entries import Catalog
 from ..catalog.service import Service
 from ..catalog.service_names import PLATFORM_SETS, PYTHON_FLAGS, derived_names, is_derived, replaceable_names
 from ..environment.env_files import EnvFile, read_env_file
 from ..environment.environments import fixed, replaced
 from ..environment.references import BARE, DOLLARS, BeyondLimit, expand_braced, referenced_names
-from ..problems import Report, listing
 from ..project_files import ProjectFiles, absolute
 
 # Not those that belong to letters or emoji.

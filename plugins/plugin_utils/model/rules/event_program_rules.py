@@ -7,13 +7,13 @@ from __future__ import annotations
 import posixpath
 import re
 
+from ...problems import Report, listing, shown
 from ...releases.layout import is_python_project, runs_on_node
 from ...releases.locking import lock_file
 from ..catalog.entries import Catalog
 from ..catalog.service import Service, source_kind
 from ..catalog.service_names import broker_secret
 from ..platform.settings import Platform
-from ..problems import Report, listing, shown
 from ..project_files import ProjectFiles, absolute
 
 # Clients of RabbitMQ, by their names in a lock: aio-pika, amqplib, kombu, python-qpid-proton, rhea, ...

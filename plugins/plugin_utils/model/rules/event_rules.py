@@ -4,9 +4,9 @@
 
 from __future__ import annotations
 
+from ...problems import Report, did_you_mean, listing, shown
 from ..catalog.entries import Catalog
 from ..names import RELAY_SUFFIX
-from ..problems import Report, did_you_mean, listing, shown
 
 
 def check_events(catalog: Catalog, report: Report) -> None:

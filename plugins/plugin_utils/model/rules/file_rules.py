@@ -7,12 +7,12 @@ from __future__ import annotations
 import posixpath
 from pathlib import PurePosixPath
 
+from ...problems import Report, listing, shown
 from ..catalog.entries import Catalog
 from ..catalog.service import Mount, Service, mounts
 from ..catalog.service_names import has_same_user
 from ..catalog.service_paths import claimed, hostnames, is_below
 from ..platform.inventory import Inventory
-from ..problems import Report, listing, shown
 
 STATIC = "/static/"
 # NGINX does not see these folders of its host.

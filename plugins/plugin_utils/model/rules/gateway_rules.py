@@ -4,9 +4,9 @@
 
 from __future__ import annotations
 
+from ...problems import Report, did_you_mean, listing, shown
 from ..catalog.entries import Catalog
 from ..platform.gateway import MAX_CLIENTS, MAX_KEYS, Gateway
-from ..problems import Report, did_you_mean, listing, shown
 
 WHERE = "platform_gateway"
 

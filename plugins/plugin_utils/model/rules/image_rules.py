@@ -9,27 +9,13 @@ from collections.abc import Iterable, Iterator, Mapping
 from ipaddress import IPv4Address
 from typing import Any
 
+from ...problems import Report, Where, did_you_mean, shown
 from ..catalog.image_values import is_mounted
 from ..catalog.networks import INTERNET, destination
 from ..catalog.release_values import OF_DOCKERFILE, Build
-from ..catalog.service import Service, mounts, source_kind
-from ..problems import Report, Where, did_you_mean, shown
+from ..catalog.service import KEYS, Service, mounts, source_kind
 from ..project_files import ProjectFiles, absolute
 
-# Keys that are about other kinds of apps.
-IMPOSSIBLE = {
-    "app": "remove one of them: an image has the whole app",
-    "node": "remove it: the image has its own",
-    "package": "remove it: the image has the whole app",
-    "packages": "install them in the image",
-    "python": "remove it: the image has its own",
-    "static_files": "remove it: the image's own server gets all requests",
-    "working_dir": "set WORKDIR in the Dockerfile",
-    "publishes": "publish to a virtual host of its own, with broker: own",
-    "static": "remove static, or name the folder of the site in `app`",
-    "threads": "remove it: the image's own server decides",
-    "wsgi": "write the command that serves it, as in [gunicorn, --bind, '127.0.0.1:${PORT}', 'shop:app']",
-}
 # Folders in which an app finds the host's or the release's own files; a volume there would hide them.
 OF_HOST = ("/bin", "/boot", "/dev", "/etc", "/lib", "/opt/tandem", "/proc", "/run", "/sbin", "/sys", "/usr")
 DNS_PORT = 53
@@ -57,9 +43,9 @@ def check_image(service: Service, written: Mapping[str, Any], where: Where, repo
     if service.image is None:
         _check_others(service, written, where, report)
         return
-    for key, fix in IMPOSSIBLE.items():
-        if written.get(key):
-            report.refuse(where(key), "isn't possible with image", fix)
+    for name, key in KEYS.items():
+        if key.not_with_image and written.get(name):
+            report.refuse(where(name), "isn't possible with image", key.not_with_image)
     _check_folders(service, where, report)
     if service.manager == "supervisord":
         report.refuse(

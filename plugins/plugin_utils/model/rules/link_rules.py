@@ -7,12 +7,12 @@ from __future__ import annotations
 import graphlib
 import itertools
 
+from ...problems import Report, did_you_mean, listing, shown
 from ..catalog.entries import Catalog
 from ..catalog.service import Secret, Service
 from ..catalog.service_names import PLATFORM_COMPONENTS, owner_role, runtime_role, url_name
 from ..names import LONGEST_IDENTIFIER, is_reserved_database
 from ..platform.inventory import Host, Inventory
-from ..problems import Report, did_you_mean, listing, shown
 
 
 def check_links(catalog: Catalog, report: Report) -> None:

@@ -8,10 +8,10 @@ import posixpath
 from functools import partial
 
 from ....module_utils.postgres import dumps
+from ...problems import Report, did_you_mean, shown
 from ...releases.locking import MAKE_LOCK
 from ..catalog.entries import Catalog
 from ..catalog.service import PYTHON, Service, source_kind
-from ..problems import Report, did_you_mean, shown
 from ..project_files import ProjectFiles, absolute
 from .app_file_rules import AppFolder, check_app_folder
 from .environment_rules import check_values

@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from functools import partial
 from typing import Any
 
+from ...problems import Report, shown
 from ..catalog import compose_keys
 from ..catalog.entries import FIRST, SECOND, SHARED_PREFIX, Catalog, Sources
 from ..catalog.image_values import is_image
@@ -16,7 +17,6 @@ from ..catalog.parts import completed_part, declared_parents, read_parents, rela
 from ..catalog.service import Service, completed, is_site
 from ..environment.environments import settled
 from ..merge import merged
-from ..problems import Report, shown
 from ..schema import read
 from .entry_rules import check_entry, check_name
 

@@ -4,10 +4,10 @@
 
 from __future__ import annotations
 
+from ...problems import Report, shown
 from ..catalog.entries import Catalog
 from ..catalog.schedules import Calendar
 from ..platform.inventory import Inventory
-from ..problems import Report, shown
 from .celery_rules import check_schedulers
 
 

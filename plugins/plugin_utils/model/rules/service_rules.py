@@ -8,6 +8,7 @@ import itertools
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
+from ...problems import Report, did_you_mean, listing, shown
 from ..catalog.entries import Catalog
 from ..catalog.secret_references import referenced
 from ..catalog.service import Service
@@ -17,7 +18,6 @@ from ..catalog.values import HIGHEST_PORT
 from ..environment import database_references
 from ..names import SERVICE_NAME, SERVICE_NAME_LENGTH
 from ..platform.inventory import Inventory
-from ..problems import Report, did_you_mean, listing, shown
 from .copy_rules import check_allow_from, check_copies
 from .file_rules import check_file_paths, check_volumes
 from .link_rules import check_links

@@ -8,14 +8,13 @@ import posixpath
 from collections.abc import Mapping
 from typing import Any
 
+from ...problems import Report, Where, shown
 from ...releases.files import build_script
 from ...releases.layout import NODE_LOCKS
 from ...releases.static_sites import START
-from ..catalog.service import Service, source_kind
-from ..problems import Report, Where, shown
+from ..catalog.service import KEYS, Service, source_kind
 from ..project_files import ProjectFiles
 
-OF_SITES = frozenset({"allow_from", "app", "hostnames", "ingress", "redirect_from", "routes", "static"})
 FIXES = {
     "hosts": "remove it: the edges serve the site",
     "environment": "write them into the file .env of the project, which its build reads",
@@ -33,7 +32,7 @@ def check_site(service: Service, written: Mapping[str, Any], where: Where, repor
     if service.ingress == "haproxy":
         report.refuse(where("ingress"), "haproxy can't serve files", "remove it: NGINX serves static sites")
     for key, value in written.items():
-        if key in Service.model_fields and key not in OF_SITES and value not in (None, False):
+        if key in KEYS and not KEYS[key].static_sites and value not in (None, False):
             fix = FIXES.get(key, f"remove {key}, or static if the app is a program")
             report.refuse(where(key), "has no meaning for a static site, which has no process", fix)
 

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from ...problems import Report, shown
 from ..catalog.entries import Catalog
 from ..names import WILDCARD, covers
-from ..problems import Report, shown
 
 
 def check_wildcards(catalog: Catalog, public_names: Sequence[str], report: Report) -> None:

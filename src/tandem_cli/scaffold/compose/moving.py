@@ -72,11 +72,7 @@ def _volumes(service: Service) -> Iterator[str]:
         for name, found in service.mounts.items()
         for target, place in found.data.items()
     }
-    user = f"svc-{service.name}"
-    if data:
-        yield f"ansible app -b -m user -a 'name={user} system=true create_home=false shell=/usr/sbin/nologin'"
     for place, source in data.items():
-        name, owner = Path(place).name, f"owner={user} group={user} mode=o="
+        name = Path(place).name
         yield f"docker compose cp {shlex.quote(source)} {name} && tar -cf {name}.tar -C {name} ."
-        yield f"ansible app -b -m file -a 'path={place} state=directory {owner}'"
-        yield f"ansible app -b -m unarchive -a 'src={name}.tar dest={place} {owner}'"
+        yield f"tandem volume import {service.name}:{place} {name}.tar"

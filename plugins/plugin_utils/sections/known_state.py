@@ -23,7 +23,7 @@ from ...module_utils.host import accounts, dpkg, systemd
 from ...module_utils.host.placing import unlisted
 from ...module_utils.host.state import digest
 from ..controller.user_cache import user_cache
-from ..sections import notes
+from . import notes
 
 # Releases have paths of their own, so the list grows. Beyond this it starts again, at the cost of one slower run.
 LARGEST_LIST = 3000

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from .names import readable
+from .model.names import readable
 
 Where = Callable[..., str]  # returns the key in the user's files for a path below a catalog entry
 SHOWN_LENGTH = 60  # characters of a value that a message repeats
