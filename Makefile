@@ -183,7 +183,7 @@ bench-observability: setup ## Measure the resource use of metrics, logs and aler
 .PHONY: docs
 docs: .cache/docs/venv ## Build the documentation site; fails if a link is broken
 	@rm -rf .cache/docs/pages && mkdir -p .cache/docs/pages
-	@git ls-files -z README.md CHANGELOG.md LICENSE docs examples lab/README.md apps/README.md apps/pages.md sdk/README.md 'roles/*/README.md' | xargs -0 cp --parents -t .cache/docs/pages
+	@git ls-files -z --cached --others --exclude-standard README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md LICENSE docs examples lab/README.md apps/README.md apps/pages.md sdk/README.md 'roles/*/README.md' | xargs -0 cp --parents -t .cache/docs/pages
 	@$</bin/mkdocs build --config-file docs/mkdocs.yml
 	@echo "Open .cache/docs/site/index.html, or: python3 -m http.server --directory .cache/docs/site"
 

@@ -1,5 +1,5 @@
 ---
-# Prints the merged catalog and everything derived from it. Connects to no host. Options: -e view=NAME (docs/catalog.md lists the
+# Prints the merged catalog and everything derived from it. Connects to no host. Options: -e view=NAME (`tandem config --help` lists the
 # views), -e host=NAME.
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml

@@ -1,5 +1,5 @@
 ---
-# Replaces the data of a copy of a service by that of the original, while both run (docs/staging.md):
+# Replaces the data of a copy of a service by that of the original, while both run (docs/how-to/staging.md):
 #   ansible-playbook tandem.platform.copy -e service=shop -e copy=shop-staging -e hook=hooks/after-copy.sql
 # The hook, an SQL file or a program, replaces personal values before the copy's service can read them. Without `hook`, they stay.
 - name: Validate the inventory and derive what every host needs

@@ -1,8 +1,8 @@
 ---
-# Lists, shows, requeues or drops messages that a service could not process (docs/events.md):
+# Lists, shows, requeues or drops messages that a service could not process (docs/how-to/events.md):
 #   ansible-playbook tandem.platform.dead_letters -e service=orders -e verb=list
 # Verbs: list, show (-e id=ID), requeue (-e id=ID, or id=all), drop (-e id=ID -e confirm=ID -e "reason='TEXT'").
-# A service includes all of its consumers; you can also name one part. For list and show: -e output_format=json (docs/status.md).
+# A service includes all of its consumers; you can also name one part. For list and show: -e output_format=json (docs/reference/status.md).
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 

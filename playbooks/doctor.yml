@@ -1,5 +1,5 @@
 ---
-# Examines the servers, and names all problems with their fixes (docs/servers.md). Changes nothing:
+# Examines the servers, and names all problems with their fixes (docs/how-to/servers.md). Changes nothing:
 #   ansible-playbook tandem.platform.doctor
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml

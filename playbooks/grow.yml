@@ -1,5 +1,5 @@
 ---
-# Deploys the hosts that were added to the inventory of a smaller platform, without an interruption (docs/replace-hosts.md):
+# Deploys the hosts that were added to the inventory of a smaller platform, without an interruption (docs/how-to/replace-hosts.md):
 #   ansible-playbook tandem.platform.grow
 # If it fails or is interrupted, run it again: it continues.
 - name: Validate the inventory and derive what every host needs

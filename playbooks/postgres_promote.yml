@@ -1,6 +1,6 @@
 ---
 # For a lost site of the primary while the stall guard has disabled the standby: prints what a promotion would
-# lose. With -e confirm=STANDBY it promotes. Power off the old primary's host before: docs/postgres.md.
+# lose. With -e confirm=STANDBY it promotes. Power off the old primary's host before: docs/how-to/postgres.md.
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 

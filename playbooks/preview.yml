@@ -1,5 +1,5 @@
 ---
-# Deploys a branch as a preview, with a database and a host name of its own (docs/staging.md):
+# Deploys a branch as a preview, with a database and a host name of its own (docs/how-to/staging.md):
 #   ansible-playbook tandem.platform.preview -e branch=feature/cart
 # Options: -e service=NAME, if several services have routes; -e app=FOLDER with the code; -e days=7 until it expires;
 # -e trust_branch=true builds it like a service of the catalog.

@@ -1,5 +1,5 @@
 ---
-# Locks the present digests of the images that the catalog names by a tag (docs/images.md). Connects to no host: the next deployment
+# Locks the present digests of the images that the catalog names by a tag (docs/how-to/images.md). Connects to no host: the next deployment
 # releases them. Option: -e service=NAME,NAME.
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml

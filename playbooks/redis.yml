@@ -1,5 +1,5 @@
 ---
-# Works with the Redis of a service (docs/redis.md). Without `-e confirm=SERVICE`, the last four only say what they would do:
+# Works with the Redis of a service (docs/how-to/redis.md). Without `-e confirm=SERVICE`, the last four only say what they would do:
 #   ansible-playbook tandem.platform.redis -e service=shop -e "command='INFO keyspace'"
 #   ansible-playbook tandem.platform.redis -e service=shop -e verb=import -e file=dump.rdb
 #   ansible-playbook tandem.platform.redis -e service=shop -e verb=restore -e 'to="2026-12-31 23:59:59"'

@@ -1,5 +1,5 @@
 ---
-# Drains a host and powers it off, before it is removed from the inventory (docs/replace-hosts.md):
+# Drains a host and powers it off, before it is removed from the inventory (docs/how-to/replace-hosts.md):
 #   ansible-playbook tandem.platform.remove_host -e host=HOST -e confirm=HOST
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml

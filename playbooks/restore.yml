@@ -1,5 +1,5 @@
 ---
-# Restores all databases to a moment, after restore_plan.yml has shown what that means (docs/backups.md):
+# Restores all databases to a moment, after restore_plan.yml has shown what that means (docs/how-to/restore.md):
 #   ansible-playbook tandem.platform.restore -e 'to="2026-12-31 23:59:59"' -e 'confirm="2026-12-31 23:59:59"'
 # When it fails, run it again: it continues.
 - name: Validate the inventory and derive what every host needs

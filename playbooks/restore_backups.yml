@@ -1,5 +1,5 @@
 ---
-# Replaces the backups on one host by their copy in the S3 store, for example if they were deleted or overwritten (docs/backups.md):
+# Replaces the backups on one host by their copy in the S3 store, for example if they were deleted or overwritten (docs/how-to/restore.md):
 #   ansible-playbook tandem.platform.restore_backups -e confirm=HOST -e 'at="2026-12-31 23:59:59"'
 # Without `at`, it is the newest copy. The present backups stay on the host, in /var/lib/pgbackrest/.replaced. If it fails, run it again.
 - name: Validate the inventory and derive what every host needs

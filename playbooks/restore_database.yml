@@ -1,5 +1,5 @@
 ---
-# Restores tables of a database beside the present ones, while all services continue (docs/backups.md). First it only shows what that
+# Restores tables of a database beside the present ones, while all services continue (docs/how-to/restore.md). First it only shows what that
 # means:
 #   ansible-playbook tandem.platform.restore_database -e database=orders -e 'to="2026-12-31 23:59:59"' -e '{"tables": ["items"]}'
 # With `-e confirm=orders` in addition, it restores what was shown. Without `to` it copies the present state, without `tables` all tables.

@@ -1,6 +1,6 @@
 ---
 # Restores the newest state of all databases after all database nodes were lost, and deploys the platform. First install empty hosts
-# with the same names (docs/backups.md):
+# with the same names (docs/how-to/restore.md):
 #   ansible-playbook tandem.platform.restore_latest -e confirm=HOST
 # Hosts without backups get them from the S3 store, if the inventory has one; with -e 'backups_at="2026-12-31 23:59:59"' as they were then.
 # If it fails or is interrupted, run it again: it continues.
@@ -58,7 +58,7 @@
         that: not data.results[0].stat.exists or data.results[1].stat.exists
         fail_msg: >-
           {{ inventory_hostname }} has data of a database in /var/lib/postgresql/17/node. If one node still has its data, start it, and
-          replace only the other one (docs/replace-hosts.md). Nothing was changed.
+          replace only the other one (docs/how-to/replace-hosts.md). Nothing was changed.
         quiet: true
 
 # The other members of both clusters don't exist any more.

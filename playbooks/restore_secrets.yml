@@ -1,5 +1,5 @@
 ---
-# Restores the secret store when no host with a copy runs (docs/backups.md#secret-store). Connects to no host. From a disk, or from the S3 store:
+# Restores the secret store when no host with a copy runs (docs/how-to/restore.md#secret-store). Connects to no host. From a disk, or from the S3 store:
 #   ansible-playbook tandem.platform.restore_secrets -e key_file=PATH -e path=/mnt
 #   ansible-playbook tandem.platform.restore_secrets -e key_file=PATH -e s3_key_file=PATH -e 'at="2026-12-31 23:59:59"'
 - name: Validate the inventory and derive what every host needs

@@ -1,5 +1,5 @@
 ---
-# Restores a folder of a service from the newest backup that has files (docs/backups.md). First it only shows what that means:
+# Restores a folder of a service from the newest backup that has files (docs/how-to/restore.md). First it only shows what that means:
 #   ansible-playbook tandem.platform.restore_volume -e volume=orders:/uploads -e 'to="2026-12-31 23:59:59"' -e host=HOST
 # With `-e confirm=orders:/uploads` in addition, it restores what was shown. `to` is optional, and `host` if only one host has the volume.
 # If it fails, run it again.

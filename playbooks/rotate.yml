@@ -1,5 +1,5 @@
 ---
-# Deploys the platform, then does the next step of changing secrets, without an outage (docs/secrets.md):
+# Deploys the platform, then does the next step of changing secrets, without an outage (docs/how-to/secrets.md):
 #   ansible-playbook tandem.platform.rotate -e rotate=databases -e begin=true
 #   ansible-playbook tandem.platform.rotate -e rotate=databases      # again, until it changes nothing
 # After an interruption, run the second command. `tandem secrets rotate databases` does all of this.

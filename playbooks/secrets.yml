@@ -4,7 +4,7 @@
 #   ansible-playbook tandem.platform.secrets -e step=set -e service=weather -e secret=api_key -e file=PATH
 # The value is the file's content, byte for byte.
 # step=get writes the secret into the file, step=show any secret of the store (-e secret=NAME), and step=recovery_key the recovery key.
-# step=rotation lists what `rotate.yml` can change. Both lists accept -e output_format=json (docs/status.md).
+# step=rotation lists what `rotate.yml` can change. Both lists accept -e output_format=json (docs/reference/status.md).
 # step=join reads the recovery key from the file and fetches the secrets of the platform. Only set and join connect to the hosts.
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml

@@ -1,7 +1,7 @@
 ---
 # Runs an action on a service of the catalog, on all its hosts or, with --limit, on some:
 #   ansible-playbook tandem.platform.service -e service=users -e verb=ps
-# For ps, releases and logs: several names separated by commas, or none for all services; and -e output_format=json (docs/status.md).
+# For ps, releases and logs: several names separated by commas, or none for all services; and -e output_format=json (docs/reference/status.md).
 # Verbs: ps, releases, logs (-e lines=50 -e follow=SECONDS -e since=1h -e grep=TEXT), start, stop, restart, reload, down.
 # They use the deployed release and deploy nothing.
 # Parts and timers have their own names. For a timer, start and stop apply to its schedule.

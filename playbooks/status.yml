@@ -1,5 +1,5 @@
 ---
-# Shows the state of the platform (docs/status.md):
+# Shows the state of the platform (docs/reference/status.md):
 #   ansible-playbook tandem.platform.status
 # Changes nothing, works with dead hosts, and fails if there are problems. For a JSON document: -e output_format=json.
 - name: Validate the inventory and derive what every host needs

@@ -1,5 +1,5 @@
 ---
-# Installs Debian's updates, one host at a time, and reboots the hosts that need it (docs/updates.md):
+# Installs Debian's updates, one host at a time, and reboots the hosts that need it (docs/how-to/system-updates.md):
 #   ansible-playbook tandem.platform.updates
 # Options: -e reboot=true reboots every host; --limit. If it fails or is interrupted, run it again: it continues.
 - name: Validate the inventory and derive what every host needs

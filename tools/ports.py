@@ -1,4 +1,4 @@
-"""Write docs/ports.md from the listeners that the components declare. Usage: `python -m tools.ports`"""
+"""Write docs/reference/ports.md from the listeners that the components declare. Usage: `python -m tools.ports`"""
 
 from __future__ import annotations
 
@@ -12,14 +12,13 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.component import (
 )
 
 ROOT = Path(__file__).resolve().parents[1]
-DOCUMENT = ROOT / "docs" / "ports.md"
+DOCUMENT = ROOT / "docs/reference/ports.md"
 INTRODUCTION = """# Ports
 
-Every port that the platform's components listen on, and who may connect. The firewall's rules come from the same
-declarations ([firewall.md](firewall.md)). Services can't use these ports, also where a component is not deployed.
-Groups are those of the inventory. SSH is `platform_firewall.ssh_port`.
-Each [Redis](redis.md) also has a port, from 26000 to 31999 unless the catalog sets it:
-on the data hosts for app and data hosts, and on loopback.
+These are the ports of the platform's components, and who may connect through the [firewall](../how-to/firewall.md).
+Services can't use them, also where a component is not deployed.
+Each [Redis](../how-to/redis.md) also has a port, from 26000 to 31999 unless the catalog sets it.
+It is on loopback, and on the data hosts for app and data hosts.
 
 | port | component | for | hosts | clients |
 |---|---|---|---|---|
@@ -27,11 +26,12 @@ on the data hosts for app and data hosts, and on loopback.
 
 
 def render() -> str:
-    """Return the text of docs/ports.md."""
+    """Return the text of docs/reference/ports.md."""
     rows = [
         (listener.port, _row(component, listener))
         for component in load_components()
         for listener in component.listeners
+        if not listener.reserved
     ]
     return INTRODUCTION + "".join(f"{row}\n" for _, row in sorted(rows))
 

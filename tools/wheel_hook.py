@@ -15,6 +15,7 @@ CONTENT = (
     "CHANGELOG.md",
     "LICENSE",
     "README.md",
+    "SECURITY.md",
     "docs",
     "examples",
     "meta",

@@ -33,7 +33,7 @@ The platform is up, on one host.
   read       {curl} {url}notes/
   the host   ./lab/lab ssh {host}
   services   export ANSIBLE_INVENTORY=inventories/lab-one; .venv/bin/tandem ps notes
-Next: docs/first-app.md, .venv/bin/tandem --help; `./lab/lab stop {host}` stops the host, `make lab-down` the whole lab.
+Next: docs/README.md, .venv/bin/tandem --help; `./lab/lab stop {host}` stops the host, `make lab-down` the whole lab.
 """
 
 

@@ -1,7 +1,7 @@
 ---
 services:
   rooms:
-    app: ../examples/channels
+    app: channels
     hosts: app
     port: 5240
     routes: [/rooms/]

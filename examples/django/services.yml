@@ -1,7 +1,7 @@
 ---
 services:
   guestbook:
-    app: ../examples/django
+    app: django
     hosts: app
     instances: 2
     port: 5210

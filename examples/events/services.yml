@@ -1,7 +1,7 @@
 ---
 services:
   signup:
-    app: ../examples/events
+    app: events
     hosts: app
     instances: 2
     port: 5260
@@ -11,7 +11,7 @@ services:
     publishes: [member.joined]
 
   welcome:
-    app: ../examples/events
+    app: events
     hosts: app
     command: [welcome, consume]
     database: {migrate: [welcome, migrate]}

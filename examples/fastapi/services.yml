@@ -1,7 +1,7 @@
 ---
 services:
   media:
-    app: ../examples/fastapi
+    app: fastapi
     hosts: app
     port: 5250
     routes: [/media/]

@@ -1,7 +1,7 @@
 ---
 services:
   notes:
-    app: ../examples/flask
+    app: flask
     hosts: app
     instances: 2
     port: 5200

@@ -1,7 +1,7 @@
 ---
 services:
   checksum:
-    app: ../examples/go/checksum
+    app: go/checksum
     hosts: app
     instances: 2
     port: 5230

@@ -1,7 +1,7 @@
 ---
 services:
   greeter:
-    app: ../examples/node
+    app: node
     hosts: app
     instances: 2
     port: 5220

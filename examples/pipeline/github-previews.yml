@@ -1,5 +1,5 @@
 ---
-# GitHub Actions: copy this file to .github/workflows/previews.yml and change `env` (docs/pipeline.md).
+# GitHub Actions: copy this file to .github/workflows/previews.yml and change `env` (docs/how-to/pipeline.md).
 name: Previews
 
 # This event runs the file of the main branch, so no pull request can change what happens with the secrets.

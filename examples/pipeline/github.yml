@@ -1,5 +1,5 @@
 ---
-# GitHub Actions: copy this file to .github/workflows/deploy.yml and change `env` (docs/pipeline.md).
+# GitHub Actions: copy this file to .github/workflows/deploy.yml and change `env` (docs/how-to/pipeline.md).
 name: Deploy
 
 "on":

@@ -1,5 +1,5 @@
 ---
-# GitLab CI: copy this file to .gitlab-ci.yml and change `variables` (docs/pipeline.md).
+# GitLab CI: copy this file to .gitlab-ci.yml and change `variables` (docs/how-to/pipeline.md).
 stages: [check, deploy]
 
 variables:

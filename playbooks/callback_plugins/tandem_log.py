@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""Log who ran a playbook of the collection, in the journal of a host that it has reached (docs/logs.md).
+"""Log who ran a playbook of the collection, in the journal of a host that it has reached (docs/how-to/logs.md).
 
 Ansible loads the plugins beside a playbook without a setting, also for `ansible-playbook` and for playbooks that import
 this one.

@@ -1,5 +1,5 @@
 ---
-# Stops before the first change if a new server does not fit, and asks before anything is removed or reverted (docs/mistakes.md).
+# Stops before the first change if a new server does not fit, and asks before anything is removed or reverted (docs/explanation/mistakes.md).
 # With -e assume_yes=true, it does not ask. Only the first import of a run counts. Previews have their own step, in tasks/preview.yml.
 - name: Review the deployment
   hosts: platform:!unreachable

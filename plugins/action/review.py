@@ -91,13 +91,16 @@ class ActionModule(ActionBase):
         if assume_yes or not lines(found, "danger", "question"):
             return warnings
         if self._task.check_mode:
-            return [*warnings, "A deployment asks before it does this (docs/mistakes.md)"]
+            return [*warnings, "A deployment asks before it does this (docs/explanation/mistakes.md)"]
         try:
             answer = self._display.prompt_until("\n".join([*everything, "Continue? [y/N]"]))
         except (AnsiblePromptNoninteractive, OSError):
             if needs_confirmation(found, strict):
                 raise AnsibleActionFail("\n".join([*everything, f"{UNCHANGED} {CONFIRM}"])) from None
-            return [*warnings, "To stop such runs: platform_confirm_changes: true (docs/mistakes.md)"]
+            return [
+                *warnings,
+                "To stop such runs: platform_confirm_changes: true (docs/explanation/mistakes.md)",
+            ]
         except AnsiblePromptInterrupt:
             answer = b""
         if answer.strip().lower() not in (b"y", b"yes"):

@@ -14,7 +14,7 @@ name: report
 short_description: The result of a playbook that only reads, as text or as a document
 description:
   - Returns text for people, or a mapping that the callback P(tandem.platform.progress#callback) prints as JSON.
-    Its keys are in C(docs/status.md).
+    Its keys are in C(docs/reference/status.md).
 positional: kind, output_format
 options:
   _input:

@@ -43,7 +43,7 @@ report: "{{ {'app1': look.status} | tandem.platform.status_report(platform) }}"
 
 RETURN = r"""
 _value:
-  description: The lists C(lines) and C(problems), and C(document), whose keys are in C(docs/status.md).
+  description: The lists C(lines) and C(problems), and C(document), whose keys are in C(docs/reference/status.md).
   type: dict
 """
 

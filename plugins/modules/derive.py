@@ -13,7 +13,7 @@ description:
     Fails with the list of all problems, each with its key, value and fix, or returns the variables
     for the roles.
   - Runs on the controller only. It needs no facts and connects to no host.
-  - Every key is described in C(docs/inventory.md) and C(docs/catalog.md).
+  - Every key is described in C(docs/reference/inventory.md) and C(docs/reference/catalog.md).
 options:
   previews:
     description: What the hosts record of previews, from M(tandem.platform.previews). They are added to the catalog.

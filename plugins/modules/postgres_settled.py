@@ -88,14 +88,14 @@ def verify(module: AnsibleModule, here: Here) -> tuple[dict[str, str], bool]:
     weak = cluster.degraded(nodes)
     if weak is not None:
         module.warn(
-            f"The platform runs on one copy: the stall guard disabled {weak.name}. See docs/postgres.md."
+            f"The platform runs on one copy: the stall guard disabled {weak.name}. See docs/how-to/postgres.md."
         )
         return dict(cluster.summary(nodes)), False
     wrong = wait(here, module.params["timeout"])
     late = None if module.params["complete"] or not wrong else cluster.catching_up(here.nodes())
     if late is not None:
         module.warn(
-            f"The platform runs on one copy until {late.name} has received what it lacks. See docs/postgres.md."
+            f"The platform runs on one copy until {late.name} has received what it lacks. See docs/how-to/postgres.md."
         )
     elif wrong:
         module.fail_json(

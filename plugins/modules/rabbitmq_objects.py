@@ -222,7 +222,7 @@ class Broker:
         if strangers and not self.module.check_mode:  # a check does not join them
             raise ApiError(
                 f"{', '.join(strangers)} is not a member of the cluster. Next: run on all hosts, without --limit. If "
-                "it does not join, see docs/rabbitmq.md, 'A node belongs to another cluster'."
+                "it does not join, see docs/how-to/rabbitmq.md, 'Reset a node'."
             )
         for name in sorted(set(members) - set(nodes)):
             if members[name]:

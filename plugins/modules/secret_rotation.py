@@ -62,7 +62,7 @@ lines:
   elements: str
   returned: success
 document:
-  description: The families as data, in C(families) (docs/status.md).
+  description: The families as data, in C(families) (docs/reference/status.md).
   type: dict
   returned: without O(name)
 """

@@ -66,7 +66,7 @@ secrets:
   elements: str
   returned: success
 document:
-  description: The same as data, in C(secrets) (docs/status.md).
+  description: The same as data, in C(secrets) (docs/reference/status.md).
   type: dict
   returned: with C(list)
 """

@@ -3,7 +3,7 @@
 """The declaration of a component of the platform.
 
 Each file in ``components/`` with a ``COMPONENT`` is a component. Ports, firewall rules, certificates, scrape
-configurations, alerts and views are derived from these declarations (docs/extending.md).
+configurations, alerts and views are derived from these declarations (docs/contributing/extending.md).
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""docs/event-messages.md, followed to the letter by a program without the library."""
+"""docs/reference/event-messages.md, followed to the letter by a program without the library."""
 
 import json
 import re
@@ -11,7 +11,7 @@ from support.events import relaying
 from tandem_common.events import failures, model, outbox_session, pruning
 from tandem_common.settings import BrokerSettings
 
-PAGE = (Path(__file__).resolve().parents[2] / "docs/event-messages.md").read_text()
+PAGE = (Path(__file__).resolve().parents[2] / "docs/reference/event-messages.md").read_text()
 COLUMNS = (
     "select table_name, column_name, data_type, is_nullable, column_default, identity_generation"
     " from information_schema.columns where table_name = any(%s) order by table_name, ordinal_position"

@@ -50,7 +50,10 @@ def configure(project):
     settings = {"platform_observability": False, "platform_previews": {"wildcard": "*.preview.example.org"}}
     (project / VARIABLES / "settings.yml").write_text(yaml.safe_dump(settings))
     catalog = yaml.safe_load((project / VARIABLES / "services.yml").read_text())
-    catalog["services"]["notes"]["secrets"] = ["payment_key"]
+    # The app has a repository of its own, outside of the project.
+    (project.parent / "examples").mkdir()
+    (project / "flask").rename(project.parent / "examples/flask")
+    catalog["services"]["notes"] |= {"app": "../examples/flask", "secrets": ["payment_key"]}
     (project / VARIABLES / "services.yml").write_text(yaml.safe_dump(catalog))
 
 
@@ -145,7 +148,7 @@ def test_a_removed_password_is_replaced_and_the_host_keeps_the_former_one(lab, t
     assert [name for name, value in bob.secrets().items() if value != before[name]] == ["postgres/notes"]
     former = lab.run(HOST, "cat $(ls /var/lib/tandem-secrets/former/* | tail -n 1)", check=True).stdout
     (ann.home / "former.vault").write_text(former)
-    # As in docs/secrets.md.
+    # As in docs/how-to/secrets.md.
     elsewhere = ["-e", f"platform_secrets_dir={ann.home}/former"]
     ann.tandem("secrets", "restore", f"{ann.home}/former.vault", *elsewhere, input=recovery_key(ann))
     assert (

@@ -11,7 +11,7 @@ import yaml
 
 from tests.support import gallery
 from tests.support.code_blocks import code_blocks
-from tests.support.controller import Controller, clone
+from tests.support.controller import CLONE, Controller, clone, first_steps
 from tests.support.hosts import EDGES, of
 from tests.support.log_archive import served
 from tests.support.notes_load import NotesLoad
@@ -19,7 +19,8 @@ from tests.support.playbook import ROOT
 from tests.support.shop import Browser
 from tests.support.versions import unpack
 
-PAGE = "docs/first-app.md"
+PAGE = "docs/how-to/{}.md"
+EXAMPLE = "Deploy the example"
 NAME = "shop.example.org"  # as in the documentation
 HOSTS = of("edge", "app", "data", "witness")
 OUTAGE_SECONDS = 40  # with the profile `normal`, writes pause for at most 25 s
@@ -84,10 +85,10 @@ def ask(lab, commands, edges=EDGES):
     return answers
 
 
-def test_the_first_application_answers(lab, one_host):
+def test_the_first_application_answers(lab, user, one_host):
     for run in one_host:
         print(f"{run.seconds:.0f} s")
-    (commands,) = code_blocks(PAGE, "Flask")
+    *_, commands = first_steps(user.source)
     assert all("It works" in answer for answer in ask(lab, commands, EDGES[:1]))
 
 
@@ -136,20 +137,20 @@ def test_a_second_deployment_changes_nothing(user, platform):
     assert user.secrets() == before
 
 
-# -- the further applications of the page --------------------------------------------------------------
+# -- the further applications of the manual ------------------------------------------------------------
 
 
-def follow(user, lab, section, answers=None):
-    """Run the commands of a section of the page, and return what those with curl printed."""
-    (commands,) = code_blocks(PAGE, section)
-    lines = commands.splitlines()
+def follow(user, lab, page, answers=None):
+    """Run the commands of a page's example, and return what those with curl printed."""
+    (commands,) = code_blocks(PAGE.format(page), EXAMPLE)
+    lines = commands.replace(CLONE, str(user.source)).splitlines()
     user.follow("\n".join(line for line in lines if not line.startswith("curl ")), answers)
     return ask(lab, "\n".join(line for line in lines if line.startswith("curl ")))
 
 
 def inline(start):
-    """Return the command of the page's text that starts with these words."""
-    (found,) = set(re.findall(rf"`({re.escape(start)}[^`]*)`", (ROOT / PAGE).read_text()))
+    """Return the command of the page about Django that starts with these words."""
+    (found,) = set(re.findall(rf"`({re.escape(start)}[^`]*)`", (ROOT / PAGE.format("django")).read_text()))
     return found
 
 
@@ -183,33 +184,33 @@ def log_in(lab, user, name, password):
 def test_django(lab, user, platform):
     password = "a long enough pass phrase"
     account = {"Username": "ann", "Email": "ann@example.org", "Password:": password, "(again)": password}
-    follow(user, lab, "Django", {"tandem run -t": account})
+    follow(user, lab, "django", {"tandem run -t": account})
     assert log_in(lab, user, "ann", password) == (302, "/guestbook/admin/")
     assert log_in(lab, user, "ann", "another one")[0] == 200
 
 
 @pytest.mark.full
 def test_node_js(lab, user, platform):
-    assert all(json.loads(answer)["greeting"] == "Hello, Ann!" for answer in follow(user, lab, "Node.js"))
+    assert all(json.loads(answer)["greeting"] == "Hello, Ann!" for answer in follow(user, lab, "nodejs"))
 
 
 @pytest.mark.full
 def test_go(lab, user, platform):
-    answers = follow(user, lab, "Go")
+    answers = follow(user, lab, "programs")
     expected = lab.run("world", ["sha256sum", "/etc/hostname"]).stdout.split()[0]
     assert [answer.strip() for answer in answers] == [expected] * len(EDGES)
 
 
 @pytest.mark.full
-def test_the_entries_of_the_page(lab, user, platform):
+def test_the_entries_of_the_pages(lab, user, platform):
     """They replace those that `tandem new` wrote: several instances, and a secret."""
-    sections = ("Flask", "Django", "Node.js", "Go")
-    entries = [yaml.safe_load(text) for section in sections for text in code_blocks(PAGE, section, "yaml")]
+    pages = [PAGE.format(page) for page in ("flask", "django", "nodejs", "programs")]
+    entries = [yaml.safe_load(text) for page in pages for text in code_blocks(page, "The entry", "yaml")]
     services = {name: entry for one in entries for name, entry in one["services"].items()}
     (user.folder / "inventory/group_vars/all/services.yml").write_text(yaml.safe_dump({"services": services}))
     user.tandem("deploy", "--yes")  # removes the project from Heroku
-    for section in ("Flask", "Node.js", "Go"):
-        (commands,) = code_blocks(PAGE, section)
+    for page in ("flask", "nodejs", "programs"):
+        (commands,) = code_blocks(PAGE.format(page), EXAMPLE)
         ask(lab, "\n".join(line for line in commands.splitlines() if line.startswith("curl ")))
     greeter = "\n".join([f"curl -kw '\\n' https://{NAME}/greeter/"] * 10)
     senders = {json.loads(line)["from"] for answer in ask(lab, greeter) for line in answer.splitlines()}

@@ -1,4 +1,4 @@
-"""A scan of every port finds what docs/ports.md lists, and nothing else."""
+"""A scan of every port finds what docs/reference/ports.md lists, and nothing else."""
 
 import json
 from ipaddress import ip_address, ip_network

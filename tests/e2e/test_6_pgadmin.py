@@ -26,7 +26,7 @@ def pgadmin(tmp_path_factory, logs):
     """Deploy it, and remove it afterwards. Some of its dependencies have no wheel."""
     folder = tmp_path_factory.mktemp("apps") / "pgadmin"
     shutil.copytree(APP, folder, ignore=shutil.ignore_patterns("client.py"))
-    lock = code_blocks("docs/services.md", "What an app needs")[0].splitlines()[0]
+    lock = code_blocks("docs/how-to/your-app.md", "Lock the packages")[0].splitlines()[0]
     subprocess.run(["sh", "-ec", lock], cwd=folder, check=True)
     entry = {
         "app": str(folder),

@@ -24,11 +24,11 @@ TAKEOVER_SECONDS = 65
 
 
 def entries():
-    """Return the entries that docs/first-app.md shows."""
+    """Return the entries that docs/how-to/django.md and docs/how-to/celery.md show."""
     services = {}
     for name in ("channels", "fastapi"):
         text = (ROOT / "examples" / name / "services.yml").read_text()
-        services |= yaml.safe_load(text.replace("../", f"{ROOT}/"))["services"]
+        services |= yaml.safe_load(text.replace(" app: ", f" app: {ROOT}/examples/"))["services"]
     return json.dumps({"services_override": services})
 
 

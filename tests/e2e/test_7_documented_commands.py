@@ -1,4 +1,4 @@
-"""Every command of the README, docs and runbooks works as it is written, alone and in check mode."""
+"""Every command of docs/reference/playbooks.md works as it is written, alone and in check mode."""
 
 import re
 import shlex
@@ -6,7 +6,7 @@ import shlex
 import pytest
 
 from tests.support.commands import documented
-from tests.support.hosts import APP_HOSTS, DATA_HOSTS, EDGES
+from tests.support.hosts import APP_HOSTS, DATA_HOSTS
 from tests.support.playbook import playbook
 
 # What people write in place of the capitals.
@@ -39,7 +39,6 @@ def arguments(command):
     """The command's words with real values; what is in square brackets is optional and included."""
     for name, value in VALUES.items():
         command = re.sub(rf"\b{name}\b", value, command)
-    command = command.replace("msk-edge1", EDGES[0])
     return [word.strip("[]") for word in shlex.split(command)]
 
 

@@ -2,7 +2,6 @@
 
 import json
 import os
-import re
 import shlex
 import subprocess
 import sys
@@ -16,6 +15,7 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.identity i
 
 from tests.support import logins
 from tests.support.cluster import primary, psql, standby, wait_settled
+from tests.support.code_blocks import code_blocks
 from tests.support.hosts import of
 from tests.support.load import Load
 from tests.support.log_store import LogStore
@@ -104,11 +104,14 @@ def test_the_ssh_key_is_removed(lab, tmp_path):
     env, key = lab.env(), tmp_path / "key"
     user = env["ssh"]["user"]
     subprocess.run(["ssh-keygen", "-qt", "ed25519", "-N", "", "-f", key], check=True)
-    (documented,) = re.findall(r"ansible platform .*", (ROOT / PAGE).read_text())
-    public = key.with_suffix(".pub").read_text().strip()
-    removal = documented.replace("USER", user).replace("ssh-ed25519 AAAA…", public)
-    for command, accepted in ((removal.replace("absent", "present"), True), (removal, False)):
-        subprocess.run(shlex.split(command), cwd=ROOT, check=True, stdout=subprocess.DEVNULL)
+    documented = code_blocks(PAGE, "What to do")[0]
+    kind, public, *_ = key.with_suffix(".pub").read_text().split()
+    addition = f"tandem ssh platform sh -c '(echo; echo {kind} {public}) >> ~{user}/.ssh/authorized_keys'"
+    removal = documented.replace("USER", user).replace("KEY", public)
+    for command, accepted in ((addition, True), (removal, False)):
+        _, verb, *words = shlex.split(command)
+        tandem = [sys.executable, "-m", "tandem_cli", verb, f"--inventory={INVENTORY}"]
+        subprocess.run([*tandem, *words], cwd=ROOT, check=True, stdin=subprocess.DEVNULL)
         for host in HOSTS:
             login = ["ssh", "-i", key, *env["ssh"]["options"], f"{user}@{env['hosts'][host]['address']}"]
             assert (subprocess.run([*login, "true"], capture_output=True).returncode == 0) == accepted, host

@@ -39,8 +39,8 @@ def stores(lab):
 
 
 def documented(name):
-    """Return a query of docs/logs.md by the comment after it."""
-    text = (ROOT / "docs" / "logs.md").read_text()
+    """Return a query of docs/how-to/logs.md by the comment after it."""
+    text = (ROOT / "docs/how-to/logs.md").read_text()
     (query,) = re.findall(rf"^(\S.*?) +# {re.escape(name)}$", text, re.MULTILINE)
     return query
 
@@ -91,7 +91,7 @@ def test_no_secret_is_in_any_entry(stores):
 
 
 def test_who_ran_which_command(stores):
-    query = code_blocks("docs/logs.md", "Who ran which command", language="")[0] + " | sort by (_time)"
+    query = code_blocks("docs/how-to/logs.md", "Who ran which command", language="")[0] + " | sort by (_time)"
     began = time.monotonic()
     for word in ("--help", "unknown"):
         playbook("playbooks/run.yml", "-e", json.dumps({"service": "users", "command": ["users", word]}))

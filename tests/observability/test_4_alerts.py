@@ -10,7 +10,7 @@ from tests.support.faults import site
 from tests.support.troubles import TROUBLES
 
 FIRES = 120
-"""Seconds that docs/alerts.md promises."""
+"""Seconds that docs/explanation/guarantees.md promises."""
 HOLD = 100
 """Seconds more for what else might fire."""
 OVER = 400

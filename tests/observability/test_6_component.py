@@ -1,4 +1,4 @@
-"""The example of docs/extending.md: a component is added with its files and one import, and leaves nothing behind."""
+"""The component of docs/contributing/extending.md is added with one import, and leaves nothing behind."""
 
 import os
 import re
@@ -25,7 +25,7 @@ def extended(tmp_path_factory):
         (copy / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy2(ROOT / name, copy / name, follow_symlinks=False)
     shutil.copytree(ROOT / "examples/component", copy, dirs_exist_ok=True)
-    page = (ROOT / "docs/extending.md").read_text()
+    page = (ROOT / "docs/contributing/extending.md").read_text()
     entry = re.search(r"```yaml\n(.*?)```", page, re.DOTALL)[1]
     site = copy / "playbooks/site.yml"
     site.write_text(

@@ -9,8 +9,10 @@ from pathlib import Path
 from tests.support.playbook import ROOT
 
 COMMAND = re.compile(r"ansible-playbook (?P<words>tandem\.platform\.[^`#|\n]*)")
-# In code between backticks, or at the beginning of a line.
-TANDEM = re.compile(r"(?:`|^ *)tandem (?P<words>[a-z][^`#|<;\n]*)", re.MULTILINE)
+# In code between backticks, or at the beginning of a line; up to a comment, a pipe or a redirection.
+TANDEM = re.compile(
+    r"""(?:`|^ *)tandem (?P<words>[a-z](?:'[^'`\n]*'|"[^"`\n]*"|[^`#|<>;\n])*)""", re.MULTILINE
+)
 
 
 def pages() -> list[Path]:

@@ -70,7 +70,7 @@ def clone(target: Path) -> Path:
 
 
 def first_steps(source: Path) -> list[str]:
-    """Return the README's commands for a new user: to install Tandem from a clone, and to deploy an example."""
+    """Return the README's commands for a new user: to install Tandem from a clone, deploy an example, and test it."""
     blocks = code_blocks("README.md", "Deploy your first service")
     return [block.replace(CLONE, str(source)) for block in blocks]
 
@@ -143,16 +143,18 @@ class Controller:
 
     def create_platform(self, source: Path, name: str, address: str, user: str) -> str:
         """Write a platform on one host with the README's commands; return those that deploy it, for `follow`."""
-        _, commands = first_steps(source)
+        _, commands, _ = first_steps(source)
+        return self.answer_new(commands, name, address, f"--user {user}")[1]
+
+    def answer_new(self, commands: str, name: str, address: str, options: str) -> tuple[str, str]:
+        """Run `tandem new` of a code block with further options; return what it showed, and the block from `cd` on."""
         create, deploy = re.split(r"(?=^cd )", commands, flags=re.MULTILINE)
         answers = {
             "Public name": name,
             "Addresses of the hosts": address,
             "Networks or addresses": "",  # the address of this machine
         }
-        create = re.sub(r"(^tandem new .*?)(?= +#|$)", rf"\1 --user {user}", create, flags=re.MULTILINE)
-        self.follow(create, {"tandem new": answers})
-        return deploy
+        return self.converse(f"{create.partition(' #')[0].strip()} {options}", answers), deploy
 
     def secrets(self) -> dict[str, str]:
         """Return all secrets as this controller reads them, without certificates."""

@@ -26,7 +26,7 @@ class Fault:
     """A fault: how it begins and how it is undone, given the lab, the primary and the standby.
 
     hold: seconds between the two, under load. total: seconds of load; None: until the fault is undone.
-    promise: seconds without a successful write that profile `fast` allows (docs/postgres.md).
+    promise: seconds without a successful write that profile `fast` allows (docs/explanation/guarantees.md).
     """
 
     name: str

@@ -28,7 +28,8 @@ class Trouble:
 
     begin and end: how it comes and goes, given the lab and its place. place: a host or a site; None is the primary.
     told: the alert's name. label: which of its labels names the place. stale: when it is over, others may be told what
-    a site that was cut off had seen meanwhile (docs/alerts.md). also: alerts that are true as well on the lab.
+    a site that was cut off had seen meanwhile (docs/explanation/guarantees.md).
+    also: alerts that are true as well on the lab.
     """
 
     name: str

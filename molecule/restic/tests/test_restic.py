@@ -15,7 +15,7 @@ from tests.support.scenario import said
 
 HOST = "m-restic"
 BACKUP = f"tandem-volumes@{HOST}.service"
-# As docs/backups.md shows it.
+# As docs/how-to/restore.md shows it.
 RESTIC = f"systemd-run --quiet --pipe --wait --property=EnvironmentFile=/etc/tandem/restic/{HOST}.env restic --no-cache"
 VOLUMES = "python3 -I /usr/lib/tandem/volumes.py"
 

@@ -134,7 +134,7 @@ def test_other_users_of_the_host_need_the_password_too(host: Any) -> None:
 def test_accepted_entries_survive_a_crash(host: Any) -> None:
     message = mark()
     assert upload(host, message) == 200
-    time.sleep(6)  # docs/logs.md: up to four seconds
+    time.sleep(6)  # docs/how-to/logs.md: up to four seconds
     said(host, f"systemctl kill -s KILL {UNIT}")
     time.sleep(3)
     assert found(host, message)["host"] == "app1"

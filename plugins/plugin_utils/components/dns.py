@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""gdnsd: name servers on the edges, which send users to the nearest site that can serve them (docs/dns.md)."""
+"""gdnsd: name servers on the edges, which send users to the nearest site that can serve them (docs/how-to/dns.md)."""
 
 from __future__ import annotations
 

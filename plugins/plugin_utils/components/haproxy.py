@@ -81,7 +81,7 @@ MANAGED = {
     "chroot|user|group|uid|gid|daemon|master-worker|pidfile|stats|server-state-.*|hard-stop-after": "remove it: "
     "the platform manages the process",
     "ssl-.*": "remove it: hosts verify each other with TLS 1.3",
-    r"log.*|option \S*log\S*": "remove it: docs/logs.md says what an entry contains",
+    r"log.*|option \S*log\S*": "remove it: docs/how-to/logs.md says what an entry contains",
     "timeout connect": "set platform_timeouts.haproxy.connect_timeout_ms",
     "mode|retries|retry-on|http-.*|default-server|option (redispatch|abortonclose|http|idle|srvtcpka|clitcpka).*|"
     "(srv|cli)tcpka-.*": "remove it: a write must be sent only once, and a dead host must be noticed",

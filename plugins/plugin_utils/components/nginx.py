@@ -37,7 +37,7 @@ MANAGED = {
     "set platform_edge_certificate or platform_acme",
     r"proxy_(?!buffer|busy|max_temp|temp_file)\S+|error_page|recursive_error_pages": "remove it: "
     "a write must be sent only once, and private answers must not be cached",
-    "access_log|error_log": "remove it: docs/logs.md says where the log entries are",
+    "access_log|error_log": "remove it: docs/how-to/logs.md says where the log entries are",
 }
 
 

@@ -51,7 +51,7 @@ SAFE = {"dead-letter-strategy": "at-least-once", "overflow": "reject-publish"}
 # Parameters that an inventory can't set, and what to do instead.
 MANAGED = {
     r"(\S+\.)?listeners\.\S+|(ssl_options|management|prometheus|stream|mqtt|stomp|web_\w+)\.\S+": "remove it: "
-    "clients connect with TLS, to the ports in docs/ports.md",
+    "clients connect with TLS, to the ports in docs/reference/ports.md",
     r"(auth_|anonymous_|loopback_|(load_)?definitions|password_|default_(user|pass|perm|vhost))\S*": "remove it: "
     "users and permissions follow from the catalog",
     r"(cluster_|quorum_queue\.|raft\.adaptive|queue_\w+_locator|default_(policies|queue_type))\S*": "remove it: "

@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""keepalived: a virtual IP for each site that has one, on one of its edges (docs/dns.md)."""
+"""keepalived: a virtual IP for each site that has one, on one of its edges (docs/how-to/dns.md)."""
 
 from __future__ import annotations
 

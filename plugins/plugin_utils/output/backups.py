@@ -142,7 +142,7 @@ def store_problems(host: str, state: Mapping[str, Any]) -> Iterator[str]:
     if state.get("verified") and not state["verified"]["ok"]:
         yield f"backups: the check of the copy of {host} failed: {state['verified']['problem']}"
     if state.get("versions") is False:
-        yield f"backups: the bucket {state['bucket']} keeps no versions (docs/backups.md#copy-in-an-s3-store)"
+        yield f"backups: the bucket {state['bucket']} keeps no versions (docs/how-to/backups.md#copy-in-an-s3-store)"
 
 
 def host_table(status: Mapping[str, Any]) -> str:

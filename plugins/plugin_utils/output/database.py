@@ -20,8 +20,11 @@ STATES = {
     "no_standby": ("accepts writes without a standby", ONE_NODE),
     "maintenance": ("is in maintenance", ONE_NODE),
     "not_ready": ("is not ready", NOT_REACHED),
-    "not_promotable": ("can't become the primary", "docs/stall-guard.md"),
-    "other_settings": ("has other settings for failovers than a deployment gives it", "docs/postgres.md"),
+    "not_promotable": ("can't become the primary", "docs/explanation/stall-guard.md"),
+    "other_settings": (
+        "has other settings for failovers than a deployment gives it",
+        "docs/how-to/postgres.md",
+    ),
 }
 AT_REST = {"primary": "ok", "single": "ok", "secondary": "ok", "wait_primary": "no_standby"}
 

@@ -16,7 +16,10 @@ import yaml
 HOSTS_SHOWN = 3
 OUTPUTS = ("stderr", "stdout", "module_stderr", "module_stdout")
 SUDO_ERRORS = ("Missing sudo password", "Incorrect sudo password")
-SUDO_FIX = "Next: enter the password on a terminal (--ask-become-pass), or allow sudo with NOPASSWD (docs/servers.md)"
+SUDO_FIX = (
+    "Next: enter the password on a terminal (--ask-become-pass), or allow sudo with NOPASSWD "
+    "(docs/how-to/servers.md)"
+)
 DEBUG_ACTIONS = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # They may ask a question, which the line of the running play would overwrite.
 ASKING_ACTIONS = ("tandem.platform.review", "pause", "ansible.builtin.pause", "ansible.legacy.pause")

@@ -147,7 +147,9 @@ def _database(made: Report, found: Mapping[str, Status]) -> None:
     if told["marker"]:
         since = told["marker"]["seconds"]
         made.say("", f"for {since:.0f} s, writes have not waited for {told['marker']['standby']}")
-        made.problems.append(f"database: it runs on one copy for {since:.0f} s (docs/stall-guard.md)")
+        made.problems.append(
+            f"database: it runs on one copy for {since:.0f} s (docs/explanation/stall-guard.md)"
+        )
 
 
 def _outboxes(made: Report, found: Mapping[str, Status], expected: bool) -> None:
@@ -178,7 +180,9 @@ def _broker(made: Report, found: Mapping[str, Status], expected: bool) -> None:
         return
     told = [status for _, status in _told(found, "broker")]
     # Nodes may see different clusters during a cut: the largest one is where messages flow.
-    best = max(told, key=lambda status: len(status["running"]), default={"members": [], "running": []})
+    best: Status = max(
+        told, key=lambda status: len(status["running"]), default={"members": [], "running": []}
+    )
     running, members = len(best["running"]), len(best["members"])
     quorum = 2 * running > members
     nodes = [{"name": node, "running": node in best["running"]} for node in best["members"]]
@@ -287,7 +291,7 @@ def _log_stores(made: Report, found: Mapping[str, Status]) -> None:
     """Say where VictoriaLogs is missing. This is no problem: the hosts keep their logs, and nothing depends on it."""
     missing = [host for host, installed in _told(found, "log_store") if not installed]
     if missing:
-        fix = "`tandem deploy` installs it, or says what it needs (docs/logs.md#installation)"
+        fix = "`tandem deploy` installs it, or says what it needs (docs/how-to/logs.md#installation)"
         made.say("logs", f"VictoriaLogs is not installed on {', '.join(missing)}; {fix}")
 
 

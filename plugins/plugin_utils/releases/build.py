@@ -63,7 +63,7 @@ AS_FOLDER = (
 )
 NOT_COMPILED = (
     "{folder}: {names} can't start, because releases run no installation scripts, which would make its compiled part. "
-    "Next: add `node` with its version to the entry; then a host compiles it (docs/builds.md)"
+    "Next: add `node` with its version to the entry; then a host compiles it (docs/how-to/builds.md)"
 )
 LINKED_FOLDER = (
     "{link} is a link out of the repository, so the release does not have it. "

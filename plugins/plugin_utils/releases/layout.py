@@ -46,7 +46,7 @@ BY_NAME = ("flit_core", "hatchling", "poetry", "uv_build")
 # The locks of projects for Node.js, with the tools that install them.
 NODE_LOCKS = {"package-lock.json": "npm", "pnpm-lock.yaml": "pnpm"}
 OTHER_LOCKS = {"yarn.lock": "yarn", "bun.lock": "bun", "bun.lockb": "bun"}
-BY_IMAGE = "give it a Dockerfile, and name its folder in `image` instead of `app` (docs/images.md)"
+BY_IMAGE = "give it a Dockerfile, and name its folder in `image` instead of `app` (docs/how-to/images.md)"
 PNPM_WORKSPACE = "pnpm-workspace.yaml"
 BUILD_LOCK = "build-requirements.lock"
 

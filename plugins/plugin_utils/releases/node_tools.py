@@ -90,5 +90,7 @@ def of_pnpm(major: int, machine: str = "") -> Tool:
     system, machine = ("linux", machine) if machine else (platform.system().lower(), platform.machine())
     name = f"{system}-{NODE_MACHINES.get(machine, machine)}"
     if name not in PNPM_12_HASHES:
-        raise npm.NpmError(f"Tandem has no pnpm {major} for {name}. Next: use an image (docs/images.md)")
+        raise npm.NpmError(
+            f"Tandem has no pnpm {major} for {name}. Next: use an image (docs/how-to/images.md)"
+        )
     return Tool(PNPM_12.format(system=name), PNPM_12_HASHES[name], {"pnpm": "pnpm"})

@@ -28,7 +28,7 @@ def copied_folder(shares_buckets: bool) -> Finding:
         "danger" if shares_buckets else "question",
         f"This folder has deployed before, but none of these hosts knows it. They would get the keys of that platform"
         f"{buckets}. If the folder is a copy for another platform: move the copied secret store away, and change "
-        "platform_name. If all hosts were lost, restore them (docs/backups.md)",
+        "platform_name. If all hosts were lost, restore them (docs/how-to/restore.md)",
     )
 
 
@@ -74,7 +74,7 @@ def _hosts(record: Record, run: Run) -> Iterator[Finding]:
         yield Finding(
             "danger",
             f"The inventory lacks {listing(missing)}, which the other hosts would no longer admit. Next: add what is "
-            "missing, or see docs/replace-hosts.md",
+            "missing, or see docs/how-to/replace-hosts.md",
         )
 
 
@@ -135,4 +135,4 @@ def _keep(name: str, former: str, deployed: Mapping[str, Entry]) -> str:
     first = deployed[former].get("renamed_from") or former
     if first == name:
         return f"To keep the database, write  name: {deployed[former]['database']}  below its database"
-    return f"If it is the former {former}, its entry needs  renamed_from: {first}  (docs/mistakes.md)"
+    return f"If it is the former {former}, its entry needs  renamed_from: {first}  (docs/how-to/services.md)"

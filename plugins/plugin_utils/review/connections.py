@@ -49,7 +49,7 @@ def between_hosts(host: str, targets: Targets, silent: Mapping[str, Sequence[int
         yield Finding(
             "danger",
             f"{host} can't reach {places}. Next: connect their networks, correct platform_address, or allow the hosts "
-            "in the firewalls of the servers and of their providers (docs/ports.md)",
+            "in the firewalls of the servers and of their providers (docs/reference/ports.md)",
         )
     for other, ports in silent.items():
         if other not in cut_off:

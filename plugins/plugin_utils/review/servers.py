@@ -37,7 +37,7 @@ def of_system(host: str, facts: Facts, platform: Facts, period: tuple[float, flo
     if facts["free_mib"] < FREE_MIB:
         yield Finding(
             "notice",
-            f"{host} has {facts['free_mib']} MiB free in /var/lib. Next: make room (docs/disk-space.md)",
+            f"{host} has {facts['free_mib']} MiB free in /var/lib. Next: make room (docs/reference/disk-space.md)",
         )
     if (wrong := max(period[0] - facts["time"], facts["time"] - period[1])) > CLOCK_SECONDS:
         yield Finding(
@@ -51,7 +51,7 @@ def of_system(host: str, facts: Facts, platform: Facts, period: tuple[float, flo
         yield Finding(
             "notice",
             f"{host} has the firewall {name}, which also drops what Tandem's allows, such as ports 80 and 443. Next: "
-            f"{off}, or allow the ports of docs/ports.md there",
+            f"{off}, or allow the ports of docs/reference/ports.md there",
         )
     if facts["docker"] and platform["firewall"]:
         yield Finding(
@@ -68,7 +68,7 @@ def _addresses(host: str, present: list[str], wanted: Mapping[str, str]) -> Iter
             yield Finding(
                 "error",
                 f"{host} does not have {address} ({key}), but {listing(present)}. Next: correct it. If a router "
-                f"forwards it to the host, write  {nat}  (docs/servers.md)",
+                f"forwards it to the host, write  {nat}  (docs/how-to/servers.md)",
             )
 
 
@@ -129,5 +129,5 @@ def _closed(host: str, listeners: list[Facts], view: Facts) -> Iterator[Finding]
         yield Finding(
             "question",
             f"{host}: the firewall would close port {listing(closed)}. Next: add what others need to "
-            "platform_firewall.allow (docs/firewall.md)",
+            "platform_firewall.allow (docs/how-to/firewall.md)",
         )

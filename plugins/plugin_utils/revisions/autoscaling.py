@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""The files of the autoscaling controller on a host (docs/autoscale.md)."""
+"""The files of the autoscaling controller on a host (docs/how-to/autoscale.md)."""
 
 from __future__ import annotations
 

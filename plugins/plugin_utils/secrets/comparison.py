@@ -23,7 +23,7 @@ def check_version(seen: Seen, version: str) -> None:
             if deployment and is_older(version, deployment["tandem"]):
                 raise SecretError(
                     f"{host} was deployed with Tandem {deployment['tandem']}, and this is {version}. {UNCHANGED} "
-                    "install that version or a later one (docs/upgrading.md)"
+                    "install that version or a later one (docs/how-to/upgrading.md)"
                 )
 
 

@@ -3,7 +3,7 @@
 """What each service may connect to, from what its catalog entry needs.
 
 A target is something that services connect to, with the catalog key that allows it. The firewall enforces the rules
-for the Unix user of each entry, or counts the other connections (docs/firewall.md).
+for the Unix user of each entry, or counts the other connections (docs/how-to/firewall.md).
 """
 
 from __future__ import annotations

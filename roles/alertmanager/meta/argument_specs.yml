@@ -4,7 +4,7 @@ argument_specs:
     short_description: Alertmanager, clustered over the sites
     description:
       - Receives the alerts of every Prometheus and sends notifications by e-mail and webhook. The Alertmanagers of all sites form a
-        cluster; while they are connected, only one of them sends each notification. See docs/alerts.md.
+        cluster; while they are connected, only one of them sends each notification. See docs/how-to/alerts.md.
       - All connections use mutual TLS with certificates of the platform CA. The web port accepts only the certificates of the given
         hosts, and so do the connections between the Alertmanagers.
       - Passwords and tokens come from files on the controller, plain or encrypted with ansible-vault. On the host only root and

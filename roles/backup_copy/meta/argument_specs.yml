@@ -7,7 +7,7 @@ argument_specs:
         encrypted secret store, into a folder of its own in the bucket. Nothing else waits for the store.
       - The copies are encrypted with the secret C(pgbackrest/cipher_pass).
       - A host does not copy into a folder that has the id of another platform.
-      - Removes its units from other hosts. See docs/backups.md.
+      - Removes its units from other hosts. See docs/how-to/backups.md.
     options: &options
       backup_copy_host:
         description: Name of this host.

@@ -5,7 +5,7 @@ argument_specs:
     description:
       - Lists, writes, reads and deletes one small object in each bucket. The role fails with the cause if that is not possible, and a timer
         repeats the test every 15 minutes for an alert.
-      - Without buckets, it removes its files and units. See docs/buckets.md.
+      - Without buckets, it removes its files and units. See docs/how-to/buckets.md.
     options:
       buckets_host:
         description: Name of this host, and of the object that it writes.

@@ -5,7 +5,7 @@ argument_specs:
     description:
       - Runs gdnsd, authoritative for the public names of the platform. It checks all edges every two seconds, and answers with those
         of the site nearest to the user's network. Changes are reloaded without a lost query.
-      - Without O(dns_site), gdnsd is stopped and its configuration removed. See docs/dns.md.
+      - Without O(dns_site), gdnsd is stopped and its configuration removed. See docs/how-to/dns.md.
     options:
       dns_site:
         description: What M(tandem.platform.derive) returns in C(views[HOST].dns); null removes the name server.

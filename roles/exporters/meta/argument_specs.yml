@@ -7,7 +7,7 @@ argument_specs:
         listen on every address without TLS, are masked.
       - All require a certificate of the platform. All except Valkey's use TLS 1.3 only and accept
         only O(exporters_scrapers). Valkey's exporter supports neither (it also accepts TLS 1.2), and requires a password in addition.
-      - The exporters have minimal permissions, see docs/metrics.md. Certificates are
+      - The exporters have minimal permissions; docs/reference/metrics.md lists them. Certificates are
         loaded for every connection.
     options:
       exporters_run:

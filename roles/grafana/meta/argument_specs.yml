@@ -4,7 +4,7 @@ argument_specs:
     short_description: Grafana of one datacenter, with everything provisioned from files
     description:
       - One instance that stores users and preferences in SQLite. Everything else, data sources and dashboards, is provisioned from files. So it
-        does not depend on the components that it shows. See docs/dashboards.md.
+        does not depend on the components that it shows. See docs/how-to/dashboards.md.
       - TLS 1.3 only, on the host's own address. A login is required; the administrator's first password is generated on the
         controller. Grafana's own alerting is disabled, because Prometheus and Alertmanager do it.
       - Data sources are the Prometheus and Loki of all datacenters, the local ones first. Grafana connects with the certificate C(grafana).

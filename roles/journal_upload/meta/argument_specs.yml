@@ -35,6 +35,6 @@ argument_specs:
         description:
           - After a restart, the uploader sends the entries of this many seconds before the saved position again. A store whose host
             has lost power may have lost entries that it had accepted just before.
-          - These entries are then in the store twice. docs/logs.md shows how to remove duplicates from a search result.
+          - These entries are then in the store twice. docs/how-to/logs.md shows how to remove duplicates from a search result.
         type: int
         default: 10

@@ -4,7 +4,7 @@ argument_specs:
     short_description: Loki, a store for the logs of all hosts
     description:
       - One process with all components of Loki, and a store in C(/var/lib/loki). Each datacenter has an independent Loki, and
-        every host sends its logs to each of them. See docs/packages.md for the package, and docs/logs.md for
+        every host sends its logs to each of them. See docs/how-to/packages.md for the package, and docs/how-to/logs.md for
         the format of the logs.
       - Clients need a certificate of the platform CA; Loki can't distinguish them.
         Its internal port is on loopback and requires the same, so that other users of the host can't read logs there.

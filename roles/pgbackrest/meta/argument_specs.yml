@@ -7,7 +7,7 @@ argument_specs:
         repositories. Each host with a repository takes its own backups, from the standby, and restores and checks each.
       - All connections are TLS with client certificates. Repositories are encrypted with the secret
         C(pgbackrest/cipher_pass).
-      - Postgres must archive with C(pgbackrest --stanza=tandem archive-push %p). See docs/backups.md.
+      - Postgres must archive with C(pgbackrest --stanza=tandem archive-push %p). See docs/how-to/backups.md.
       - C(plan), C(restore), C(rewind) and C(finish) are for the playbook restore.yml.
     options:
       pgbackrest_address:

@@ -6,7 +6,7 @@ argument_specs:
       - One small service per host that serves C(/metrics) over HTTPS to clients with a certificate of the platform
         CA and one of the given names. It runs as its own user in a sandbox and can't change anything.
       - Each collector runs in its own thread at its own interval, independent of the scrapes. If one fails, it shows
-        C(tandem_collector_success) 0; the others continue. docs/status.md lists the metrics.
+        C(tandem_collector_success) 0; the others continue. docs/reference/metrics.md lists the metrics.
       - Facts that need more permissions come from two helper units, which write a number to a file every minute or two.
     options:
       platform_exporter_address:

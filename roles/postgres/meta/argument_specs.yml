@@ -4,7 +4,7 @@ argument_specs:
     short_description: Postgres 17 in two datacenters with automatic failover
     description:
       - Two data nodes, synchronous, each in its own datacenter; the pg_auto_failover monitor and the stall guard on a third
-        site. If any one host, site or link between sites is lost, no acknowledged write is lost; docs/postgres.md has the
+        site. If any one host, site or link between sites is lost, no acknowledged write is lost; docs/explanation/guarantees.md has the
         guarantees of each timeout profile.
       - All connections use TLS with full verification. Hosts of the cluster identify each other by their certificates (there are no passwords for
         replication, monitor and stall guard); services log in with SCRAM passwords, from their own hosts' addresses only.
@@ -148,7 +148,7 @@ argument_specs:
         required: true
         options:
           health_check_period_ms: &milliseconds
-            description: See docs/postgres.md.
+            description: See docs/explanation/failover.md.
             type: int
             required: true
           health_check_timeout_ms: *milliseconds
@@ -160,7 +160,7 @@ argument_specs:
           wal_sender_timeout_ms: *milliseconds
           wal_receiver_timeout_ms: *milliseconds
           wal_retrieve_retry_interval_ms: &optional
-            description: See docs/postgres.md.
+            description: See docs/explanation/failover.md.
             type: int
           checkpoint_timeout_s: *optional
           tcp_syn_retries: *optional

@@ -5,7 +5,7 @@ argument_specs:
     description:
       - Debian's Prometheus in a separate unit. It scrapes the given targets every 15 seconds (states of units every minute), over TLS and with its own
         certificate, evaluates the rules in the role's folder C(files/rules), and sends alerts to the Alertmanagers.
-      - Its own pages and API require TLS 1.3 and a certificate of O(prometheus_scrapers), too. See docs/metrics.md for
+      - Its own pages and API require TLS 1.3 and a certificate of O(prometheus_scrapers), too. See docs/how-to/dashboards.md for
         queries.
       - promtool validates rules and configuration before they are installed; they are reloaded without a restart. Certificates are loaded
         for every connection. Debian's own unit is masked.

@@ -4,7 +4,7 @@ argument_specs:
     short_description: Promtail sends a host's logs to the Loki of each datacenter
     description:
       - One instance per Loki, C(promtail@SITE), because a single one with two targets stops for both while one is unavailable.
-        Each stores its positions in its own file and retries without a limit; see docs/logs.md for what can be lost.
+        Each stores its positions in its own file and retries without a limit; see docs/how-to/logs.md for what can be lost.
       - It reads the system's journal, the journals of services, and files. Lines get the labels C(site), C(host), C(service) and
         C(level); C(request_id), C(user_id) and C(order_id) of a line in JSON become structured metadata.
       - It sends with TLS and the host's own certificate. Its metrics require a certificate of the platform

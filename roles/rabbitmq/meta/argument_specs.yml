@@ -4,7 +4,7 @@ argument_specs:
     short_description: RabbitMQ cluster on three sites that loses no message when one site is lost
     description:
       - A cluster with its metadata in Khepri and quorum queues only. If any one host, site or link between sites is
-        lost, no confirmed message is lost. See docs/rabbitmq.md for the requirements for clients.
+        lost, no confirmed message is lost. See docs/reference/event-messages.md for the requirements for clients.
       - Every connection uses TLS 1.3. Nodes verify each other's certificates and listen on their own address only; clients log in with
         passwords, of which RabbitMQ has only the hashes. There is no user C(guest) and no port without TLS, also at the first boot,
         because Debian's own unit is masked.

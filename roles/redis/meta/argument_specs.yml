@@ -4,7 +4,7 @@ argument_specs:
     short_description: A persistent Valkey for each service, with a replica and failover
     description:
       - Runs each instance as C(tandem-redis@NAME), and an agent that makes it primary or replica, as a row in Postgres says.
-        See docs/redis.md.
+        See docs/how-to/redis.md.
       - Connections need TLS 1.3 with a certificate of the platform, and a password. Services connect through the HAProxy of their host.
       - The agent applies changed parameters, users and certificates. No deployment restarts an instance.
       - Instances that are no longer listed are stopped, and keep their data.

@@ -7,7 +7,7 @@ argument_specs:
         repository of its own on each of them, encrypted with the secret C(restic/HOST). It can add backups there, but neither
         change nor delete them.
       - The hosts that keep the backups read all data after each new backup, and remove old ones if all are sound.
-      - Removes its units from hosts that have neither volumes nor backups. Existing backups stay. See docs/backups.md.
+      - Removes its units from hosts that have neither volumes nor backups. Existing backups stay. See docs/how-to/backups.md.
     options:
       restic_repositories:
         description: Names of the hosts that keep the backups.

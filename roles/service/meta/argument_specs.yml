@@ -7,8 +7,8 @@ argument_specs:
         (C(users@1), C(users@2), …) in a sandbox, with limits, a log of limited size, and its secrets as systemd
         credentials. With C(manager) supervisord, the instances run in a separate supervisord for the service, which is also such a unit.
       - An entry with a schedule is a timer instead (C(digest.timer) and C(digest.service)); with C(run_on=one_host) the hosts
-        take a lease in the service's database (docs/scheduler.md). Another entry with C(run_on=one_host) has an instance on each host,
-        of which only the one with the lease runs the process (docs/one-host.md). A part of a service runs the service's release.
+        take a lease in the service's database (docs/how-to/timers.md). Another entry with C(run_on=one_host) has an instance on each host,
+        of which only the one with the lease runs the process (docs/how-to/single-process.md). A part of a service runs the service's release.
       - A release is installed beside the running one. Migrations run once, before any instance of it starts. This
         entry point starts missing instances and returns in C(service_found.restarts) the outdated ones; the entry
         point C(restart) drains and restarts them, one at a time.

@@ -4,7 +4,7 @@ argument_specs:
     short_description: Valkey as a cache of one site
     description:
       - One instance for cached copies only. It writes nothing to disk and is not replicated; when its memory is full, the least
-        recently used keys are evicted. See docs/valkey.md for the effects on services.
+        recently used keys are evicted. See docs/how-to/valkey.md for the effects on services.
       - Every connection uses TLS 1.3, on the host's own address. A service logs in with a password, of which the host has only the hash,
         and can only access keys that begin with its name and a colon, with commands that can't access other keys. There is no default
         user.

@@ -16,7 +16,7 @@ __victorialogs_corrected:
   1.52.2: victoria-logs=1.52.2-1
 __victorialogs_uncorrected: >-
   {{ victorialogs_program.package }} crashes again and again after a log entry with two SYSLOG_IDENTIFIER. Next: run `make packages`, serve its
-  repository again, and deploy (docs/packages.md).
+  repository again, and deploy (docs/contributing/releases.md).
 __victorialogs_release: "{{ victorialogs_releases_url }}/v{{ victorialogs_archive_version }}/victoria-logs-linux"
 __victorialogs_archives:
   amd64: "{{ __victorialogs_release }}-amd64-v{{ victorialogs_archive_version }}.tar.gz"
@@ -24,6 +24,6 @@ __victorialogs_archives:
 __victorialogs_missing: >-
   VictoriaLogs {{ 'stays as it is' if victorialogs_program.source else 'is not installed' }}: no package repository has victoria-logs
   {{ victorialogs_version }}, and {{ victorialogs_program.reason }}. Next: deploy again when this machine reaches that address, set
-  platform_logs.releases_url to a mirror, or add a package repository (docs/logs.md#installation). All other components are deployed.
+  platform_logs.releases_url to a mirror, or add a package repository (docs/how-to/logs.md#installation). All other components are deployed.
 __victorialogs_recorded: >-
   The SHA-256 of the installed release is now in {{ victorialogs_checksums }}. Next: add this file to version control.

@@ -5,7 +5,7 @@ argument_specs:
     description:
       - Runs keepalived. One edge of a site has the address; another one takes it over within two seconds if the edge or its NGINX fails.
       - The edges talk VRRP to each other by unicast; the firewall must accept it.
-      - Without O(vip_site), keepalived is stopped and its configuration removed. See docs/dns.md.
+      - Without O(vip_site), keepalived is stopped and its configuration removed. See docs/how-to/dns.md.
     options:
       vip_site:
         description: What M(tandem.platform.derive) returns in C(views[HOST].vip); null removes the virtual IP.

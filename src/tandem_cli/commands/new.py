@@ -43,7 +43,7 @@ CATALOG = "inventory/group_vars/all/services.yml"
 SECRETS = "inventory/.secrets"
 EMPTY_CATALOG = """\
 ---
-# One entry per service; docs/catalog.md describes all keys.
+# One entry per service; docs/reference/catalog.md describes all keys.
 services: {}
 """
 

@@ -19,6 +19,15 @@ from tandem_cli.runner import collection
 
 DOCS = collection.FOLDER / "docs"
 WRAP: dict[str, Any] = {"initial_indent": "  ", "subsequent_indent": "  ", "break_on_hyphens": False}
+# Files and messages on the hosts have these names.
+FORMER_PAGES = {
+    "apps": "calls",
+    "first-app": "your-app",
+    "one-host": "single-process",
+    "performance": "guarantees",
+    "scheduler": "timers",
+    "updates": "system-updates",
+}
 LINK = re.compile(r"\[([^\]]+)\]\((?:\.\./)*(?!\w+:)([^)#]*)(?:#[^)]*)?\)")
 
 
@@ -26,6 +35,13 @@ def pages() -> dict[str, Path]:
     """Return the pages of the manual by name, as in `how-to/backups`; runbooks by the name of their alert."""
     names = {str(path.relative_to(DOCS).with_suffix("")): path for path in sorted(DOCS.rglob("*.md"))}
     return {name.removeprefix("runbooks/"): path for name, path in names.items()}
+
+
+def pages_named(name: str) -> list[Path]:
+    """Return the pages whose path ends with a name, or that had this name."""
+    return [
+        path for known, path in pages().items() if f"/{known}".endswith(f"/{FORMER_PAGES.get(name, name)}")
+    ]
 
 
 def topics(_context: click.Context | None, _parameter: click.Parameter | None, start: str) -> list[str]:
@@ -63,8 +79,8 @@ def docs(key: str | None) -> None:
     # As messages write them.
     wanted = re.sub(r"^services(_override)?\.[^.]+\.|\[\d*\]|^docs/(runbooks/)?|\.md(#.*)?$", "", key)
     below = {name: one for name, one in keys.items() if f"{name.replace('[]', '')}.".startswith(f"{wanted}.")}
-    named = [path for name, path in known.items() if f"/{name}".endswith(f"/{wanted}")]
-    if below:
+    named = pages_named(wanted)
+    if below and not (named and ".md" in key):  # `redis` is a key, `redis.md` a page
         click.echo("\n\n".join(key_text(name, one) for name, one in below.items()))
     elif named:
         click.echo_via_pager("\n".join(path.read_text(encoding="utf-8") for path in named))

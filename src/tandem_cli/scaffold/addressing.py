@@ -1,4 +1,4 @@
-"""Which address of a server is for users, and which one is for the other hosts (docs/servers.md)."""
+"""Which address of a server is for users, and which one is for the other hosts (docs/how-to/servers.md)."""
 
 from __future__ import annotations
 

@@ -35,7 +35,7 @@ ssh_args = -o ControlMaster=auto -o ControlPersist=600s
 NO_OBSERVABILITY = (
     "platform_observability: false  # metrics, logs and alerts need hosts with 2 GiB of memory\n"
 )
-LARGER = "# Larger platforms have separate hosts for each group: docs/inventory.md.\n"
+LARGER = "# Larger platforms have separate hosts for each group: docs/reference/inventory.md.\n"
 GROW = """\
 # To add a second datacenter, and a small host on a third site that only votes:  tandem grow --hosts "ADDRESS ADDRESS"
 """

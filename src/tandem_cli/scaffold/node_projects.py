@@ -119,8 +119,8 @@ def require_lock(folder: Path) -> None:
     for name, tool in OTHER_LOCKS.items():
         if (folder / name).exists():
             raise NotReady(
-                f"Deploy it as an image, with  --app {folder}/Dockerfile  (docs/images.md): {tool} has locked it, and "
-                "without an image only the locks of npm and pnpm are installed"
+                f"Deploy it as an image, with  --app {folder}/Dockerfile  (docs/how-to/images.md): {tool} has locked "
+                "it, and without an image only the locks of npm and pnpm are installed"
             )
     command = ["npm", "install", "--package-lock-only", "--prefix", str(folder)]
     if (folder / "npm-shrinkwrap.json").exists():

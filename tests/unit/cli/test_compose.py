@@ -254,7 +254,7 @@ def test_no_value_gives_a_traceback(project, seed):
 
 
 def test_the_example_of_the_manual(project, monkeypatch):
-    given, written = code_blocks("docs/compose.md", "Coming from docker compose", "yaml")[:2]
+    given, written = code_blocks("docs/how-to/compose.md", "Coming from docker compose", "yaml")[:2]
     (project / "compose.yaml").write_text(given)
     (project / "Dockerfile").write_text("FROM python")
     monkeypatch.setenv("API_KEY", "a key")

@@ -3,7 +3,6 @@
 import re
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.component import load_components
 from ansible_collections.tandem.platform.plugins.plugin_utils.components.rabbitmq import RETRY_DELAYS_MS
 from ansible_collections.tandem.platform.plugins.plugin_utils.model import reference
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog import entries as catalog
@@ -13,7 +12,6 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.serv
 )
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform import settings, timeout_profiles
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.schema import Strict
-from ansible_collections.tandem.platform.plugins.plugin_utils.output.config_view import PLATFORM_VIEWS
 
 from tools import keys, ports
 
@@ -28,7 +26,7 @@ def models(model):
 
 @pytest.fixture
 def text(root):
-    return "".join((root / "docs" / name).read_text() for name in ("catalog.md", "inventory.md"))
+    return "".join(path.read_text() for path in (root / "docs/reference").glob("*.md"))
 
 
 @pytest.fixture
@@ -68,9 +66,8 @@ def test_variables(words):
     assert known - words == set()
 
 
-def test_views_and_profiles(words):
-    components = {key for item in load_components() for key in (*item.views, *item.host_views)}
-    assert {*PLATFORM_VIEWS, *components, *timeout_profiles.PROFILES} - words == set()
+def test_profiles(words):
+    assert {*timeout_profiles.PROFILES} - words == set()
 
 
 def test_ports():

@@ -9,24 +9,31 @@ import sys
 import pytest
 import yaml
 
-FIRST_APP = ("flask", "django", "fastapi", "channels", "node", "go")
-PAGES = dict.fromkeys(FIRST_APP, "first-app") | {"events": "events"}
+PAGES = {
+    "flask": "flask",
+    "django": "django",
+    "fastapi": "celery",
+    "channels": "django",
+    "node": "nodejs",
+    "go": "programs",
+    "events": "events",
+}
 
 
 def entries(root, name):
-    # A reader's platform is in a folder beside `examples`, this one contains it.
-    text = (root / "examples" / name / "services.yml").read_text().replace("../", "")
+    # A reader's project contains the example, this one the folder `examples`.
+    text = (root / "examples" / name / "services.yml").read_text().replace(" app: ", " app: examples/")
     return yaml.safe_load(text)["services"]
 
 
 @pytest.mark.parametrize("name", PAGES)
 def test_the_page_shows_the_entry(root, name):
     text = (root / "examples" / name / "services.yml").read_text().removeprefix("---\n")
-    assert f"```yaml\n{text}```" in (root / f"docs/{PAGES[name]}.md").read_text()
+    assert f"```yaml\n{text}```" in (root / f"docs/how-to/{PAGES[name]}.md").read_text()
 
 
 def test_the_page_shows_the_channel_layer(root):
-    page = (root / "docs/first-app.md").read_text()
+    page = (root / "docs/how-to/django.md").read_text()
     (shown,) = re.findall(r"```python\n(CHANNEL_LAYERS.*?)```", page, re.DOTALL)
     assert shown in (root / "examples/channels/src/rooms/settings.py").read_text()
 
@@ -61,8 +68,8 @@ def test_programs_without_the_library_find_the_names_that_are_derived(root, shop
     derived = shop.platform_views["rabbitmq"]
     names = [item["name"] for kind in ("exchanges", "queues") for item in derived[kind]]
     expected = {name for name in names if not re.fullmatch(r"retry:\w+:.*", name)}
-    text = (root / "docs/event-messages.md").read_text()
-    table = text.partition("| name | | |")[2].partition("\n\n")[0]
+    text = (root / "docs/reference/event-messages.md").read_text()
+    table = text.partition("| name | kind | purpose |")[2].partition("\n\n")[0]
     cells = [line.split("|")[1] for line in table.splitlines()[2:]]
     assert set(re.findall("`(.+?)`", "".join(cells))) == expected
     assert {binding["routing_key"] for binding in derived["bindings"]} == {"", "welcome:member.joined"}

@@ -121,7 +121,7 @@ class TestStore:
         assert world.rows("token") == [(4,), (5,), (6,)]
 
     def test_job_that_holds_its_row_while_it_writes_cannot_be_overtaken(self, world):
-        """The fence of docs/scheduler.md: a transaction that has checked the token ends before another run begins."""
+        """As in docs/how-to/timers.md: a transaction that has checked the token ends before another run begins."""
         holder, heir = world.store("a", lease=0.3), world.store("b")
         token = holder.take(world.nine, EVER).token
         connection, _ = world.connect()

@@ -10,7 +10,7 @@ from ansible_collections.tandem.platform.plugins.filter.service_addresses import
 
 from tests.unit.status.test_status_report import COPY, WELL, made
 
-MANUAL = Path(__file__).resolve().parents[3] / "docs/status.md"
+MANUAL = Path(__file__).resolve().parents[3] / "docs/reference/status.md"
 ROW = {
     **{"service": "web", "instance": 1, "state": "active (running)", "revision": "r1", "release": "aaa"},
     **{

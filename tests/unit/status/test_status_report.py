@@ -162,7 +162,7 @@ COPY = {
         ),
         (
             change(("wit1", "backup_copy"), COPY | {"versions": False}),
-            "backups: the bucket shop keeps no versions (docs/backups.md#copy-in-an-s3-store)",
+            "backups: the bucket shop keeps no versions (docs/how-to/backups.md#copy-in-an-s3-store)",
         ),
         (
             change(("wit1", "backup_copy"), COPY | {"refused": "shop/lab/wit1 belongs to another platform"}),
@@ -251,7 +251,7 @@ COPY = {
         ),
         (
             change(("wit1", "monitor", "marker"), {"standby": "spb-data1", "seconds": 9.0}),
-            "database: it runs on one copy for 9 s (docs/stall-guard.md)",
+            "database: it runs on one copy for 9 s (docs/explanation/stall-guard.md)",
         ),
         (
             change(("wit1", "monitor"), None),

@@ -22,7 +22,7 @@ platform_dashboards:
   - inventories/shop/dashboards/tandem-weather.json
 platform_postgres:
   parameters: {max_connections: 340, shared_buffers: 128MB}
-# High limits, because the lab's load comes from one address; docs/edge.md explains how to choose them.
+# High limits, because the lab's load comes from one address; docs/explanation/edge.md explains how to choose them.
 platform_gateway:
   tokens: {keys_of: [users/jwt_key, weather-api/jwt_key], issuer: tandem-users, audience: tandem-shop}
   limits:

@@ -1,5 +1,5 @@
 ---
-# The shop. One entry per service; everything else is derived (docs/catalog.md).
+# The shop. One entry per service; everything else is derived (docs/reference/catalog.md).
 services:
   x-web: &web
     hosts: app

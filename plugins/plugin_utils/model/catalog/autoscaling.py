@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""The settings of ``autoscale`` (docs/autoscale.md)."""
+"""The settings of ``autoscale`` (docs/how-to/autoscale.md)."""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""Keys of a service in a Compose file that the catalog does not have: what to write instead (docs/compose.md)."""
+"""Keys of a service in a Compose file that the catalog does not have: what to write instead "
+"(docs/how-to/compose.md)."""
 
 from __future__ import annotations
 

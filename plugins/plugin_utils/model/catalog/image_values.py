@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""The values of the keys for container images (docs/images.md)."""
+"""The values of the keys for container images (docs/how-to/images.md)."""
 
 from __future__ import annotations
 

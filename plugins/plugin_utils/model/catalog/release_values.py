@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""The values of the keys that say how the release of an app is made (docs/builds.md)."""
+"""The values of the keys that say how the release of an app is made (docs/how-to/builds.md)."""
 
 from __future__ import annotations
 
@@ -106,8 +106,8 @@ class Build(Strict):
     dockerfile: Annotated[
         ProjectPath | None,
         Field(
-            description="For an [image that is built](images.md#builds), like the next three keys: the path of its "
-            "Dockerfile, from the folder in `image`.",
+            description="For an [image that is built](../how-to/images.md#builds), like the next three keys: the path "
+            "of its Dockerfile, from the folder in `image`.",
             json_schema_extra={"x-default": "`Dockerfile`"},
         ),
     ] = None

@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""One entry of the service catalog: its keys, their types and what each value may be (docs/catalog.md)."""
+"""One entry of the service catalog: its keys, their types and what each value may be (docs/reference/catalog.md)."""
 
 from __future__ import annotations
 
@@ -135,7 +135,7 @@ class Database(Strict):
             default_factory=list,
             description="SQL files of the project that run once each, as the owner, each in one transaction; "
             "recorded in the database by file name. Also dumps of `pg_dump`, plain or in the custom format, with or "
-            "without gzip; their owners are left out ([details](postgres.md#load-a-dump)).",
+            "without gzip; their owners are left out ([details](../how-to/postgres.md#load-a-dump)).",
         ),
     ]
     init_command: Annotated[
@@ -202,7 +202,7 @@ class Secret(Strict):
         Literal["random", "ec-p256", "provided"] | None,
         Field(
             description="`random`: 32 characters. `ec-p256`: a private key in PEM form. `provided`: never "
-            "generated; [you set it](secrets.md#provide-a-secret).",
+            "generated; [you set it](../how-to/secrets.md#provide-a-secret).",
             json_schema_extra={"x-default": "`random`"},
         ),
     ] = None
@@ -210,7 +210,7 @@ class Secret(Strict):
         str | None,
         Field(
             description="`SERVICE/SECRET`: the public key of an `ec-p256` key in PEM form; during and after a "
-            "[rotation](secrets.md#rotate-the-key-that-signs-tokens) both public keys, one after the other."
+            "[rotation](../how-to/secrets.md#rotate-the-key-that-signs-tokens) both public keys, one after the other."
         ),
     ] = None
 
@@ -244,8 +244,9 @@ class Service(Strict):
         ),
         Field(
             description="What is installed: the folder of a Python project with locked packages, a wheel, or "
-            "`name==version` ([what an app needs](services.md#what-an-app-needs)). Or a program in another language: "
-            "a project for Node.js, an archive, or a single file; see [Any program](#any-program).",
+            "`name==version` ([what an app needs](../how-to/your-app.md#what-an-app-needs)). Or a program in another "
+            "language: a project for Node.js, an archive, or a single file; see [Any "
+            "program](../how-to/programs.md#any-program).",
             examples=["app: apps/users"],
             json_schema_extra={"x-default": "required, except for parts and with `image`"},
         ),
@@ -260,7 +261,7 @@ class Service(Strict):
             not_with_image="remove it: the image has its own",
         ),
         Field(
-            description='The version of Python, as in `"3.14"`; see [Runtimes](builds.md#runtimes).',
+            description='The version of Python, as in `"3.14"`; see [Runtimes](../how-to/builds.md#runtimes).',
             json_schema_extra={"x-default": "Debian's"},
         ),
     ] = None
@@ -319,7 +320,7 @@ class Service(Strict):
         BeforeValidator(not_of_compose),
         Key(parts="own", copies="kept", affects="process", needs="release"),
         Field(
-            description="What runs once for each release, on a host; see [Builds](builds.md). With `image`, "
+            description="What runs once for each release, on a host; see [Builds](../how-to/builds.md). With `image`, "
             "the options of its Dockerfile."
         ),
     ] = None
@@ -336,7 +337,7 @@ class Service(Strict):
         Literal["systemd", "supervisord"],
         Key(parts="own", copies="kept", affects="process"),
         Field(
-            description="`systemd` or `supervisord` ([differences](services.md#supervisord)). After a change, the "
+            description="`systemd` or `supervisord` ([differences](#supervisord)). After a change, the "
             "service moves without a failed request."
         ),
     ] = "systemd"
@@ -371,7 +372,7 @@ class Service(Strict):
         Key(parts="own", copies="kept", affects="platform if set", needs="port"),
         Field(
             description="For a service with a port and one instance. `start-first`: a "
-            "[spare instance](services.md#one-instance) serves while it restarts. `stop-first`: "
+            "[spare instance](../explanation/deployments.md#one-instance) serves while it restarts. `stop-first`: "
             "never two processes on a host, for SQLite or little memory.",
             json_schema_extra={"x-default": "`start-first`; with a writable volume `stop-first`"},
         ),
@@ -380,8 +381,8 @@ class Service(Strict):
         Autoscale | None,
         Key(parts="own", copies="left out", affects="platform"),
         Field(
-            description="Instead of `instances`: a number that follows the load ([autoscale.md](autoscale.md)). It "
-            "needs `manager: systemd`."
+            description="Instead of `instances`: a number that follows the load ([autoscale](../how-to/autoscale.md)). "
+            "It needs `manager: systemd`."
         ),
     ] = None
     port: Annotated[
@@ -437,7 +438,7 @@ class Service(Strict):
         Field(
             description="Instead of `app`: a container image of your application, with a tag or a digest, as in "
             "`registry.example.org/shop:1.4`; an archive of `docker save`; or a folder with a `Dockerfile` "
-            "([images.md](images.md))."
+            "([images](../how-to/images.md))."
         ),
     ] = None
     container_port: Annotated[
@@ -445,7 +446,7 @@ class Service(Strict):
         Key(parts="own", copies="kept", affects="platform if set", needs="port"),
         Field(
             description="The fixed port on which the program of an image listens, as in `80`. All instances can have "
-            "it; see [Ports](images.md#ports).",
+            "it; see [Ports](../how-to/images.md#ports).",
             json_schema_extra={"x-default": "none: it listens on `$PORT`"},
         ),
     ] = None
@@ -476,28 +477,28 @@ class Service(Strict):
         Key(parts="inherited", copies="left out", affects="platform if set"),
         Field(
             description="Its first name, whose database, secrets and volumes it keeps; see [Rename a "
-            "service](mistakes.md#rename-a-service)."
+            "service](../how-to/services.md#rename-a-service)."
         ),
     ] = None
     copy_of: Annotated[
         str | None,
         Key(parts="own", copies="changed", affects="process"),
         Field(
-            description="The service whose data `tandem copy --data` puts here; see [Staging](staging.md)."
+            description="The service whose data `tandem copy --data` puts here; see [Staging](../how-to/staging.md)."
         ),
     ] = None
     isolated: Annotated[
         bool,
         Key(parts="own", copies="changed", affects="platform if set"),
         Field(
-            description="`true`: it and its parts are [isolated](firewall.md#copies-and-previews), whatever "
+            description="`true`: it and its parts are [isolated](../how-to/firewall.md#copies-and-previews), whatever "
             "`platform_firewall` says. `tandem copy` writes it."
         ),
     ] = False
     bucket: Annotated[
         str | None,
         Key(parts="inherited", copies="left out", affects="platform"),
-        Field(description="A bucket of `platform_buckets` for files; see [Buckets](buckets.md)."),
+        Field(description="A bucket of `platform_buckets` for files; see [Buckets](../how-to/buckets.md)."),
     ] = None
     publishes: Annotated[
         list[Event],
@@ -529,16 +530,16 @@ class Service(Strict):
         RedisKey,
         Key(parts="inherited", copies="changed", affects="platform"),
         Field(
-            description="`true`, or a mapping: it and its parts get a [Redis](redis.md) of their own that keeps its "
-            "data, for jobs, sessions and channels."
+            description="`true`, or a mapping: it and its parts get a [Redis](../how-to/redis.md) of their own that "
+            "keeps its data, for jobs, sessions and channels."
         ),
     ] = None
     valkey: Annotated[
         bool,
         Key(parts="inherited", copies="kept", affects="platform"),
         Field(
-            description="`true`: it can store cached copies in the [Valkey](valkey.md) of its own site, under keys "
-            "that begin with `SERVICE:`."
+            description="`true`: it can store cached copies in the [Valkey](../how-to/valkey.md) of its own site, "
+            "under keys that begin with `SERVICE:`."
         ),
     ] = False
     schedule: Annotated[
@@ -553,8 +554,8 @@ class Service(Strict):
         Literal["one_host", "every_host"] | None,
         Key(parts="own", copies="kept", affects="platform"),
         Field(
-            description="`one_host`: [only one host](one-host.md) of the platform runs it, and another one takes over "
-            "if that fails. `every_host`: each host runs it.",
+            description="`one_host`: [only one host](../how-to/single-process.md) of the platform runs it, and another "
+            "one takes over if that fails. `every_host`: each host runs it.",
             json_schema_extra={"x-default": "`every_host`; for timers `one_host`"},
         ),
     ] = None
@@ -581,8 +582,8 @@ class Service(Strict):
             default_factory=list,
             description="Path prefixes on the edges. `/users/`: all paths below it. `/cart`: this path and all paths "
             "below it. The longest match wins; two services of one ingress and host name can't have the same path. "
-            "`/static/` is for [static files](services.md#static-files). `internal`, `health` and `metrics` "
-            "directly below a route are not public, and no route can contain them.",
+            "`/static/` is for [static files](../how-to/static-sites.md#static-files). `internal`, `health` and "
+            "`metrics` directly below a route are not public, and no route can contain them.",
         ),
     ]
     static_files: Annotated[
@@ -597,7 +598,7 @@ class Service(Strict):
         Field(
             default_factory=dict,
             description="Folders of the release that the edges serve, by path: `{/static/: staticfiles}`; see [Static "
-            "files](services.md#static-files).",
+            "files](../how-to/static-sites.md#static-files).",
         ),
     ]
     uploads: Annotated[
@@ -606,7 +607,7 @@ class Service(Strict):
         Field(
             default_factory=dict,
             description="Folders of volumes that the edges serve to everybody, by path: `{/media/: media}`; see "
-            "[Uploads](services.md#uploads).",
+            "[Uploads](../how-to/static-sites.md#uploads).",
         ),
     ]
     hostnames: Annotated[
@@ -658,7 +659,7 @@ class Service(Strict):
         Field(
             default_factory=list,
             description="Path prefixes below its routes, in the same form, whose responses to GET and HEAD the edges "
-            "can [cache](edge.md#the-cache) for all users if they contain `public` and `s-maxage`. The service "
+            "can [cache](responses.md#the-cache) for all users if they contain `public` and `s-maxage`. The service "
             "receives only path and query of such requests: no cookies, no `Authorization`, no language.",
         ),
     ]
@@ -696,7 +697,8 @@ class Service(Strict):
         Key(parts="own", copies="left out", affects="process", needs="port"),
         Field(
             description="`{}` is enough: `tandem deploy SERVICE` first starts a new release on one instance, and "
-            "rolls it back if it is [worse than the others](pipeline.md#compare-a-new-release-with-the-earlier-one)."
+            "rolls it back if it is [worse than the "
+            "others](../how-to/pipeline.md#compare-a-new-release-with-the-earlier-one)."
         ),
     ] = None
     database: Annotated[
@@ -711,7 +713,7 @@ class Service(Strict):
             default_factory=list,
             description="Services that it calls. The address of each is in `NAME_URL`, own site first; only hosts of "
             "callers may connect. The caller receives the token for its [internal "
-            "operations](apps.md#internal-operations).",
+            "operations](../how-to/calls.md#internal-operations).",
         ),
     ]
     connects: Annotated[
@@ -720,7 +722,7 @@ class Service(Strict):
         Field(
             default_factory=list,
             description="What it connects to outside the platform: `internet`, and addresses or networks, as in "
-            '`[internet, "192.0.2.9:443", "198.51.100.0/24:5432"]`; see [Isolation](firewall.md#isolation).',
+            '`[internet, "192.0.2.9:443", "198.51.100.0/24:5432"]`; see [Isolation](../how-to/firewall.md#isolation).',
         ),
     ]
     networks: Annotated[
@@ -766,7 +768,7 @@ class Service(Strict):
             default_factory=list,
             description="`/host/path:/path:ro` or `:rw` (default). A target such as `media` is in the app's folder. "
             "Targets that would hide files of the host are rejected. With `:rw,backup`, the folder is "
-            "[backed up](backups.md#volumes) every day.",
+            "[backed up](../how-to/backups.md#volumes) every day.",
         ),
     ]
     same_user: Annotated[

@@ -126,7 +126,7 @@ class Backups(Strict):
     ] = None
     s3: Annotated[
         S3 | None,
-        Field(description="[Copy of all backups](backups.md#copy-in-an-s3-store) in an S3 store."),
+        Field(description="[Copy of all backups](../how-to/backups.md#copy-in-an-s3-store) in an S3 store."),
     ] = None
 
 

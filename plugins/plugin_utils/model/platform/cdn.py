@@ -59,7 +59,7 @@ class Cdn(Strict):
         list[str],
         Field(
             default_factory=list,
-            description="A command that purges the CDN, as a list of words. The playbook `cache_purge` runs it on "
+            description="A command that purges the CDN, as a list of words. `tandem cache purge` runs it on "
             "the controller, in `platform_project_dir`, with the purged paths as further arguments.",
         ),
     ]

@@ -67,7 +67,7 @@ class Firewall(Strict):
         bool,
         Field(
             description="`true`: services connect only to what their entries name "
-            "([Isolation](firewall.md#isolation)). `false`: other connections are counted."
+            "([Isolation](../how-to/firewall.md#isolation)). `false`: other connections are counted."
         ),
     ] = False
     allow: Annotated[

@@ -66,7 +66,8 @@ class TokenSettings(Strict):
         Words,
         Field(
             description="`SERVICE/SECRET` of the catalog, `kind: ec-p256`: the key that signs; or a list of them. "
-            "During a [rotation](secrets.md#rotate-the-key-that-signs-tokens), tokens of both keys are valid.",
+            "During a [rotation](../how-to/secrets.md#rotate-the-key-that-signs-tokens), tokens of both keys are "
+            "valid.",
             examples=["keys_of: users/jwt_key"],
         ),
     ]
@@ -112,7 +113,7 @@ class Gateway(Strict):
         Field(
             default_factory=dict,
             description="The quota of an API client, with the same keys, instead of the limit per address. The next "
-            "run generates its key, and the playbook `api_clients` shows the file.",
+            "run generates its key, and `tandem api-clients` shows the file.",
         ),
     ]
 

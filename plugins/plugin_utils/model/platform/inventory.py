@@ -202,7 +202,7 @@ def _note_private_address(where: str, address: str, variables: Mapping[str, Any]
     if ssh and is_private(address) and not is_private(ssh):
         report.warn(
             f"{where}: receives the requests of users at the private address {address}. Next: set "
-            f"platform_public_address to {ssh}, or to {address} if users can reach that (docs/servers.md)"
+            f"platform_public_address to {ssh}, or to {address} if users can reach that (docs/how-to/servers.md)"
         )
 
 

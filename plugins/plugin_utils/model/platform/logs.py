@@ -35,7 +35,7 @@ class Logs(Strict):
         Literal["victorialogs", "loki"],
         Field(
             description="`victorialogs`, or `loki` on hosts that can install [Grafana's "
-            "packages](logs.md#loki-instead-of-victorialogs).",
+            "packages](../how-to/logs.md#loki-instead-of-victorialogs).",
             examples=["store: victorialogs"],
         ),
     ] = "victorialogs"
@@ -43,7 +43,7 @@ class Logs(Strict):
         str,
         AfterValidator(_url),
         Field(
-            description="A mirror of the [releases of VictoriaLogs](logs.md#installation). Below it: "
+            description="A mirror of the [releases of VictoriaLogs](../how-to/logs.md#installation). Below it: "
             "`vVERSION/victoria-logs-linux-ARCHITECTURE-vVERSION.tar.gz`.",
             json_schema_extra={"x-default": "GitHub"},
         ),

@@ -226,8 +226,8 @@ class Platform(Strict):
     secrets_dir: Annotated[
         Folder,
         Field(
-            description="The [secret store](secrets.md): a folder on the controller. Inside the inventory it must be "
-            "hidden (`.secrets`), because Ansible reads other files there as inventories.",
+            description="The [secret store](../how-to/secrets.md): a folder on the controller. Inside the inventory it "
+            "must be hidden (`.secrets`), because Ansible reads other files there as inventories.",
             examples=['platform_secrets_dir: "{{ inventory_dir }}/.secrets"'],
         ),
     ]
@@ -241,46 +241,48 @@ class Platform(Strict):
     build_reads: Annotated[
         list[BuildRead] | None,
         Field(
-            description="Environment variables and paths on the controller that [builds](services.md#build-sandbox) "
-            "may read besides what they need, as in `[MAPS_KEY, ~/.config/hugo]`.",
+            description="Environment variables and paths on the controller that "
+            "[builds](../explanation/security.md#build-sandbox) may read besides what they need, as in `[MAPS_KEY, "
+            "~/.config/hugo]`.",
             json_schema_extra={"x-default": "all"},
         ),
     ] = None
     confirm_changes: Annotated[
         bool,
         Field(
-            description="`true`: without a terminal, a run that [removes or reverts something](mistakes.md) needs "
-            "`--yes`. With `false`, it only needs that if data or hosts would be lost."
+            description="`true`: without a terminal, a run that [removes or reverts "
+            "something](../explanation/mistakes.md) needs `--yes`. With `false`, it only needs that if data or hosts "
+            "would be lost."
         ),
     ] = False
     postgres: Annotated[
         PostgresSettings,
         Field(
             default_factory=PostgresSettings,
-            description="The [database](postgres.md).",
+            description="The [database](../how-to/postgres.md).",
         ),
     ]
     backups: Annotated[
         Backups,
-        Field(default_factory=Backups, description="The [backups](backups.md)."),
+        Field(default_factory=Backups, description="The [backups](../how-to/backups.md)."),
     ]
     buckets: Annotated[
         dict[BucketKey, Bucket],
         Field(
             default_factory=dict,
-            description="S3 [buckets for services](buckets.md), by name: [keys](#platform_buckets).",
+            description="S3 [buckets for services](../how-to/buckets.md), by name: [keys](#platform_buckets).",
         ),
     ]
     rabbitmq: Annotated[
         RabbitmqSettings,
         Field(
             default_factory=RabbitmqSettings,
-            description="[RabbitMQ](rabbitmq.md).",
+            description="[RabbitMQ](../how-to/rabbitmq.md).",
         ),
     ]
     valkey: Annotated[
         ValkeySettings,
-        Field(default_factory=ValkeySettings, description="The [caches](valkey.md)."),
+        Field(default_factory=ValkeySettings, description="The [caches](../how-to/valkey.md)."),
     ]
     nginx: Annotated[
         dict[Literal["http", "server"], list[str]],
@@ -302,8 +304,9 @@ class Platform(Strict):
         ErrorPages,
         Field(
             default_factory=dict,
-            description="HTML files of the project that replace [pages of the edges](edge.md#your-own-pages): by "
-            "status, `default` for all other errors, and `maintenance`.",
+            description="HTML files of the project that replace [pages of the "
+            "edges](../how-to/maintenance.md#your-own-pages): by status, `default` for all other errors, and "
+            "`maintenance`.",
             examples=["platform_error_pages: {maintenance: pages/maintenance.html}"],
         ),
     ]
@@ -361,13 +364,14 @@ class Platform(Strict):
         list[str],
         Field(
             default_factory=list,
-            description="JSON files of the project with [additional dashboards](dashboards.md#your-own-dashboards) "
-            "for Grafana.",
+            description="JSON files of the project with [additional "
+            "dashboards](../how-to/dashboards.md#your-own-dashboards) for Grafana.",
             examples=["platform_dashboards: [dashboards/sales.json]"],
         ),
     ]
     logs: Annotated[
-        Logs, Field(default_factory=Logs, description="Where the hosts' [logs](logs.md) are stored.")
+        Logs,
+        Field(default_factory=Logs, description="Where the hosts' [logs](../how-to/logs.md) are stored."),
     ]
     firewall: Annotated[
         Firewall,
@@ -377,7 +381,9 @@ class Platform(Strict):
     ]
     previews: Annotated[
         Previews | None,
-        Field(description="The [previews](staging.md#previews) of branches: [keys](#platform_previews)."),
+        Field(
+            description="The [previews](../how-to/staging.md#previews) of branches: [keys](#platform_previews)."
+        ),
     ] = None
     apt_repositories: Annotated[
         list[AptRepository],

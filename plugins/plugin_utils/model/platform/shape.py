@@ -53,7 +53,7 @@ def check_copies(platform: Platform, inventory: Inventory, report: Report) -> No
     if len(inventory.hosts) == 1 and platform.backups.s3 is None:
         report.warn(
             "platform_backups.s3: is missing. All backups are on the disk that they protect; set a store elsewhere "
-            "(docs/backups.md)"
+            "(docs/how-to/backups.md)"
         )
 
 

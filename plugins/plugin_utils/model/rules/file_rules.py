@@ -96,5 +96,5 @@ def check_volumes(catalog: Catalog, inventory: Inventory, report: Report) -> Non
             report.warn(
                 f"{catalog.where(name, 'volumes')}: each of the hosts {listing(hosts)} has its own files in "
                 f"{listing(writable - shared)}, and the others do not see them. Next: for uploads, use `bucket` "
-                "(docs/buckets.md)"
+                "(docs/how-to/buckets.md)"
             )

@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""Rules for services that run from container images (docs/images.md)."""
+"""Rules for services that run from container images (docs/how-to/images.md)."""
 
 from __future__ import annotations
 
@@ -43,9 +43,9 @@ def check_image(service: Service, written: Mapping[str, Any], where: Where, repo
     if service.image is None:
         _check_others(service, written, where, report)
         return
-    for name, key in KEYS.items():
-        if key.not_with_image and written.get(name):
-            report.refuse(where(name), "isn't possible with image", key.not_with_image)
+    for key, declared in KEYS.items():
+        if declared.not_with_image and written.get(key):
+            report.refuse(where(key), "isn't possible with image", declared.not_with_image)
     _check_folders(service, where, report)
     if service.manager == "supervisord":
         report.refuse(

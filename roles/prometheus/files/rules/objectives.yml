@@ -4,7 +4,7 @@
 groups:
   - name: objectives
     rules:
-      # An inventory that wants others records tandem_objective (docs/alerts.md).
+      # An inventory that wants others records tandem_objective (docs/reference/alert-rules.md).
       - record: objective:availability:ratio
         expr: max(tandem_objective{objective="availability"}) or vector(0.999)
       - record: objective:latency:ratio

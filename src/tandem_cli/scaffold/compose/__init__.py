@@ -1,1 +1,1 @@
-"""`tandem new --compose`: write catalog entries for the services of a Compose file (docs/compose.md)."""
+"""`tandem new --compose`: write catalog entries for the services of a Compose file (docs/how-to/compose.md)."""

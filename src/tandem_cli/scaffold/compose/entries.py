@@ -88,7 +88,9 @@ def translate(project: Project, known: catalog.Services, folder: Path, hostname:
     services = _grouped(found, project, known, folder)
     if not services:
         others = ", ".join(f"{one.name} ({one.program})" for one in found.values())
-        raise ComposeError(f"{project.files[0]} has no application, only {others}. Next: see docs/compose.md")
+        raise ComposeError(
+            f"{project.files[0]} has no application, only {others}. Next: see docs/how-to/compose.md"
+        )
     names = {service.members[0].name: service.name for service in services if service.web}
     entries = {
         name: entry

@@ -34,7 +34,7 @@ platform_postgres:
 # platform_edge_certificate: {certificate: /etc/ssl/shop/fullchain.pem, key: /etc/ssl/shop/privkey.pem}
 # platform_acme: {}
 
-# What the edges check before they forward a request. Each edge counts separately; docs/edge.md explains how to choose limits.
+# What the edges check before they forward a request. Each edge counts separately; docs/explanation/edge.md explains how to choose limits.
 platform_gateway:
   known_names: true  # services with `ingress: haproxy` receive no requests for unknown host names
   tokens: {keys_of: users/jwt_key, issuer: tandem-users, audience: tandem-shop}
@@ -44,8 +44,8 @@ platform_gateway:
   # clients:  # playbooks/api_clients.yml shows the files of their keys
   #   partner-a: {requests: 100, per: 60}
 
-# Grafana (optional) comes from Grafana's apt repository. VictoriaLogs comes from upstream's release (docs/logs.md), or from a repository
-# of your own with the package of `make packages`. docs/packages.md explains how to serve it, and where to get the keys.
+# Grafana (optional) comes from Grafana's apt repository. VictoriaLogs comes from upstream's release (docs/how-to/logs.md), or from a repository
+# of your own with the package of `make packages`. docs/how-to/packages.md explains how to serve it, and where to get the keys.
 # platform_apt_repositories:
 #   - name: tandem
 #     uris: ["https://packages.example.org/tandem/"]

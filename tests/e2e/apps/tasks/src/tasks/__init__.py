@@ -1,4 +1,4 @@
-"""A Celery application as docs/catalog.md describes it.
+"""A Celery application as docs/how-to/celery.md describes it.
 
 `tasks migrate` creates the table, `tasks send FIRST COUNT` sends tasks.
 """
