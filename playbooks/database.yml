@@ -56,9 +56,9 @@
         file: "{{ file }}"
       vars:
         programs:
-          # New tables belong to the owner, as those of migrations.
+          # New tables belong to the owner, as those of migrations. Its triggers never run in a session of the superuser.
           shell: >-
-            {{ ['PGOPTIONS=-crole=' ~ owners[chosen], 'psql', '--set=ON_ERROR_STOP=1']
+            {{ ['psql', '--username=' ~ owners[chosen], '--set=ON_ERROR_STOP=1']
                + (['--command=' ~ sql] if sql is defined else []) }}
           dump: [pg_dump, --format=custom, --no-privileges]
       when: inventory_hostname in primaries

@@ -5,16 +5,6 @@
   gather_facts: false
   become: true
   tasks:
-    - name: Check the certificates
-      ansible.builtin.import_tasks: ../tasks/check_certificates.yml
-
-    # After a reload, the previous process serves its open connections for up to a minute, with the certificate that it has
-    # loaded. The new configuration of the load balancers refuses certificates without a component.
-    - name: Wait for HAProxy processes that use a certificate without a component
-      ansible.builtin.wait_for:
-        timeout: 60
-      when: certificates_signed.issued.haproxy | default('') == 'component changed'
-
     - name: Deploy HAProxy
       ansible.builtin.import_role:
         name: tandem.platform.haproxy

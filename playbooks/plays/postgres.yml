@@ -23,9 +23,6 @@
       {{ platform.postgres.nodes | selectattr('host', 'in', (reach | default({})).excluded | default([]))
          | map(attribute='name') | list }}
     database_hosts: "{{ platform.postgres.nodes | map(attribute='host') | list + [platform.postgres.monitor.host] }}"
-  pre_tasks:
-    - name: Check the certificates
-      ansible.builtin.import_tasks: ../tasks/check_certificates.yml
   tasks:
     - name: Install Postgres
       ansible.builtin.include_role:

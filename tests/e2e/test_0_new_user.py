@@ -17,7 +17,6 @@ from tests.support.log_archive import served
 from tests.support.notes_load import NotesLoad
 from tests.support.playbook import ROOT
 from tests.support.shop import Browser
-from tests.support.versions import unpack
 
 PAGE = "docs/how-to/{}.md"
 EXAMPLE = "Deploy the example"
@@ -128,7 +127,8 @@ def test_a_second_deployment_changes_nothing(user, platform):
     before = user.secrets()
     user.run("bash", "-c", "rm -r inventory/.secrets/*")
     earlier = user.home / ".ansible/collections/ansible_collections/tandem/platform"
-    unpack("99bccd7d", earlier)
+    earlier.mkdir(parents=True)
+    (earlier / "galaxy.yml").write_text("version: 0.2.0\n")
     run = user.tandem("deploy")
     assert f"{earlier} is another copy of tandem.platform, version 0.2.0" in run.shown
     shutil.rmtree(earlier)

@@ -20,6 +20,7 @@ def tandem(command, *words, input="", code=0):
 
 def test_the_shell_is_the_owner_and_its_table_is_in_a_dump(lab, tmp_path):
     file = tmp_path / "users.dump"
+    assert "users_owner" in tandem("db shell", "users", "-c", "select session_user")
     try:
         tandem("db shell", "users", input="create table typed as select '{{ 6 * 7 }}' as text;")
         owner = "select tableowner from pg_tables where tablename = 'typed'"

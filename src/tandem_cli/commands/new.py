@@ -342,7 +342,7 @@ def copy_example(name: str, folder: Path) -> str:
 )
 @click.option(
     "--example",
-    type=click.Choice(["channels", "django", "events", "fastapi", "flask", "go", "node"]),
+    type=click.Choice(["channels", "django", "fastapi", "flask", "go", "node"]),
     help="Copy an example application into FOLDER, and add it as with --app.",
 )
 @click.option(
