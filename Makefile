@@ -61,10 +61,10 @@ test-full: setup ## Run all suites except vm (many hours), or some: SUITES="role
 lint: setup ## Check style, types and links
 	@ruff check .
 	@ruff format --check .
-	@mypy src lab tools packages dashboards tests/support tests/bench tests/suites tests/tools playbooks/callback_plugins
+	@mypy src lab tools packages dashboards tests/support tests/bench tests/suites playbooks/callback_plugins
 	@mypy --package ansible_collections.tandem.platform.plugins
 	@tools/check-programs.sh
-	@$(VENV)/python -m tests.tools.keys --check
+	@$(VENV)/python -m tools.keys --check
 	@$(MAKE) --no-print-directory docs
 	@ansible-lint
 
@@ -83,7 +83,7 @@ changed-apps: setup
 .PHONY: newest-core
 newest-core: setup ## Test the plugins with the newest supported ansible-core; needs python3.13 or newer on PATH
 	@uv venv -q --allow-existing --no-python-downloads --python '>=3.13' .cache/newest-core
-	@uv pip install -q --python .cache/newest-core --group dev --editable . --overrides <(echo ansible==15.0.0)
+	@uv pip install -q --python .cache/newest-core --group dev --editable . --overrides <(printf 'ansible==15.0.0\nansible-core~=2.22.0')
 	@PATH=$(CURDIR)/.cache/newest-core/bin:$$PATH pytest -n 2 tests/unit/plugins tests/unit/cli/test_reading.py
 
 .PHONY: configurations
@@ -183,13 +183,21 @@ bench-observability: setup ## Measure the resource use of metrics, logs and aler
 .PHONY: docs
 docs: .cache/docs/venv ## Build the documentation site; fails if a link is broken
 	@rm -rf .cache/docs/pages && mkdir -p .cache/docs/pages
-	@git ls-files -z README.md CHANGELOG.md LICENSE docs examples lab/README.md apps/README.md apps/pages.md sdk/README.md 'roles/*/README.md' | xargs -0 cp --parents -t .cache/docs/pages
+	@git ls-files -z --cached --others --exclude-standard README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md LICENSE docs examples lab/README.md apps/README.md apps/pages.md sdk/README.md 'roles/*/README.md' | xargs -0 cp --parents -t .cache/docs/pages
 	@$</bin/mkdocs build --config-file docs/mkdocs.yml
 	@echo "Open .cache/docs/site/index.html, or: python3 -m http.server --directory .cache/docs/site"
 
 .PHONY: collection
-collection: setup ## Build the collection's archive, check it as Galaxy does, and load its playbooks from another folder
+collection: setup ## Build the wheel and the collection's archive, install them elsewhere, and check the archive as Galaxy does
 	@$(PYTEST) tests/collection -q -s
+
+.PHONY: dist
+dist: setup ## Build the wheel and the collection's archive of this commit into dist/
+	@$(VENV)/python -m tools.release --build
+
+.PHONY: release
+release: setup ## Check that no suite is due, date the changelog, build into dist/, commit and tag
+	@$(VENV)/python -m tools.release
 
 .PHONY: status
 status: setup ## Show the state of the lab's platform; fails if there are problems

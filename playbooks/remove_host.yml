@@ -1,5 +1,5 @@
 ---
-# Drains a host and powers it off, before it is removed from the inventory (docs/replace-hosts.md):
+# Drains a host and powers it off, before it is removed from the inventory (docs/how-to/replace-hosts.md):
 #   ansible-playbook tandem.platform.remove_host -e host=HOST -e confirm=HOST
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
@@ -27,7 +27,8 @@
           - alone | length == 0
           - groups['edge'] | intersect(ansible_play_hosts_all) | difference([leaving]) | length > 0
         fail_msg: >-
-          Set -e host=HOST -e confirm=HOST, a host that answers. Hosts of the groups data and witness can only be replaced. Another edge must
+          Name a host that answers (for the playbook: -e host=HOST -e confirm=HOST).
+          Hosts of the groups data and witness can only be replaced. Another edge must
           answer, and the services must also run on another host that answers; these don't:
           {{ alone | join(', ') | default('none', true) }}. Nothing was changed.
         quiet: true
@@ -67,4 +68,4 @@
 
     - name: Show the next step
       ansible.builtin.debug:
-        msg: "Next: remove {{ inventory_hostname }} from the inventory and from your DNS, and run site.yml."
+        msg: "Next: remove {{ inventory_hostname }} from the inventory and from your DNS, and run tandem deploy."

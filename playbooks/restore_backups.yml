@@ -1,5 +1,5 @@
 ---
-# Replaces the backups on one host by their copy in the S3 store, for example if they were deleted or overwritten (docs/backups.md):
+# Replaces the backups on one host by their copy in the S3 store, for example if they were deleted or overwritten (docs/how-to/restore.md):
 #   ansible-playbook tandem.platform.restore_backups -e confirm=HOST -e 'at="2026-12-31 23:59:59"'
 # Without `at`, it is the newest copy. The present backups stay on the host, in /var/lib/pgbackrest/.replaced. If it fails, run it again.
 - name: Validate the inventory and derive what every host needs
@@ -26,7 +26,8 @@
           - platform.backups.repositories | intersect(ansible_play_hosts_all) | intersect([confirm | default('')]) | length == 1
           - "'platform_backups' in platform.provided_secrets"
         fail_msg: >-
-          Set -e confirm=HOST to a host with backups that responds: {{ platform.backups.repositories | join(' or ') }}. The inventory must have
+          Set HOST (for the playbook: -e confirm=HOST) to a host with backups that responds:
+          {{ platform.backups.repositories | join(' or ') }}. The inventory must have
           platform_backups.s3. Nothing was changed.
         quiet: true
       run_once: true

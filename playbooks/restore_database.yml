@@ -1,5 +1,5 @@
 ---
-# Restores tables of a database beside the present ones, while all services continue (docs/backups.md). First it only shows what that
+# Restores tables of a database beside the present ones, while all services continue (docs/how-to/restore.md). First it only shows what that
 # means:
 #   ansible-playbook tandem.platform.restore_database -e database=orders -e 'to="2026-12-31 23:59:59"' -e '{"tables": ["items"]}'
 # With `-e confirm=orders` in addition, it restores what was shown. Without `to` it copies the present state, without `tables` all tables.
@@ -19,7 +19,8 @@
           - database | default('') in platform.postgres.databases | map(attribute='name')
           - confirm | default(database) == database
         fail_msg: >-
-          Set -e database=NAME, and to restore it, -e confirm= with the same name. Databases of services: {{
+          Name a database (for the playbook: -e database=NAME, and to restore it, -e confirm=NAME).
+          Databases of services: {{
           platform.postgres.databases | map(attribute='name') | sort | join(', ') | default('none', true) }}.
         quiet: true
       run_once: true

@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""Log who ran a playbook of the collection, in the journal of a host that it has reached (docs/logs.md).
+"""Log who ran a playbook of the collection, in the journal of a host that it has reached (docs/how-to/logs.md).
 
 Ansible loads the plugins beside a playbook without a setting, also for `ansible-playbook` and for playbooks that import
 this one.
@@ -17,7 +17,7 @@ from typing import Any
 
 from ansible import context
 from ansible.plugins.callback import CallbackBase
-from ansible_collections.tandem.platform.plugins.plugin_utils import ansible_internals
+from ansible_collections.tandem.platform.plugins.plugin_utils.controller import ansible_internals
 from ansible_collections.tandem.platform.plugins.plugin_utils.output import command_log
 from ansible_collections.tandem.platform.plugins.plugin_utils.output.result_writer import ResultWriter
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.deployer import deployer

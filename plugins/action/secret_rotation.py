@@ -13,7 +13,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils.other_plugins import secret_lookup
+from ..plugin_utils.controller.other_plugins import secret_lookup
 from ..plugin_utils.secrets import families
 from ..plugin_utils.secrets.shared import SharedStore
 from ..plugin_utils.secrets.steps import Rotation
@@ -44,6 +44,7 @@ class ActionModule(ActionBase):
         try:
             store = lookup.store(variables)
             if not arguments["name"]:
+                result["document"] = {"families": families.described(store, arguments["secrets"])}
                 return {**result, "changed": False, "lines": families.overview(store, arguments["secrets"])}
             selected = families.select(arguments["name"], arguments["secrets"])
             if self._task.check_mode:

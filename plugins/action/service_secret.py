@@ -13,7 +13,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils.other_plugins import secret_lookup
+from ..plugin_utils.controller.other_plugins import secret_lookup
 from ..plugin_utils.secrets import published, service_secrets
 from ..plugin_utils.secrets.store import SecretError
 
@@ -56,6 +56,7 @@ class ActionModule(ActionBase):
                 store.check_complete()
             if step == "list":
                 lines = service_secrets.listing(store, services, service)
+                result["document"] = {"secrets": service_secrets.described(store, services, service)}
             elif step == "recovery_key":
                 service_secrets.load_recovery_key(store, Path(arguments["file"]))
             elif step == "show":

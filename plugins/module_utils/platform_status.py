@@ -14,6 +14,7 @@ import time
 import urllib.request
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
@@ -80,6 +81,7 @@ def components(wanted: Mapping[str, Any]) -> dict[str, Component]:
         "certificates": certificates,
         "failed_units": failed_units,
         "booting": is_booting,
+        "maintenance": maintenance,
         "connections": firewall.refused,
         "security_updates": security_updates,
     }
@@ -138,6 +140,11 @@ def _ends(path: Path) -> str:
     return done.stdout.strip().partition("=")[2]
 
 
+def maintenance(file: Path = Path("/etc/nginx/tandem/maintenance")) -> dict[str, Any]:
+    """Return whether the whole edge is in maintenance mode, and the first names of the services that are."""
+    return {"all": file.exists(), "services": sorted(path.name for path in file.with_suffix(".d").glob("*"))}
+
+
 def security_updates(file: Path = SECURITY_UPDATES) -> dict[str, float] | None:
     """Return how many are `missing`, and the `age` of the package lists in seconds; None if nobody has counted them."""
     if not file.exists():
@@ -158,6 +165,7 @@ def monitor(port: int) -> dict[str, Any]:
     return {
         "primary": leading.name if leading else None,
         "nodes": {node.name: node.describe() for node in nodes},
+        "members": [asdict(node) for node in nodes],
         "problems": postgres_cluster.problems(nodes, [node.name for node in nodes]),
         "marker": marker,
     }

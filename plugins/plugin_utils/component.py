@@ -3,7 +3,7 @@
 """The declaration of a component of the platform.
 
 Each file in ``components/`` with a ``COMPONENT`` is a component. Ports, firewall rules, certificates, scrape
-configurations, alerts and views are derived from these declarations (docs/extending.md).
+configurations, alerts and views are derived from these declarations (docs/contributing/extending.md).
 """
 
 from __future__ import annotations
@@ -15,12 +15,12 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any, Literal
 
-from .model.catalog import Catalog
-from .model.inventory import Host, Inventory
-from .model.service import Service
-from .model.settings import Platform
-from .model.spares import spare_ports
-from .model.timeout_profiles import Profile
+from .model.catalog.entries import Catalog
+from .model.catalog.service import Service
+from .model.catalog.spares import spare_ports
+from .model.platform.inventory import Host, Inventory
+from .model.platform.settings import Platform
+from .model.platform.timeout_profiles import Profile
 from .problems import Report
 
 
@@ -163,6 +163,8 @@ class Component:
     name: str
     title: str  # as in "the port of TITLE"
     runs_on: Placement
+    # Debian's packages, which a new host installs in one transaction with those of the other components.
+    packages: tuple[str, ...] = ()
     listeners: tuple[Listener, ...] = ()
     # Further ones, which follow from the catalog. `check` has to refuse ports that are taken.
     own_listeners: Callable[[Model], Iterable[Listener]] = no_listeners

@@ -9,9 +9,9 @@ from collections import Counter
 from typing import Any
 
 from ..component import Model
-from ..model.acme import MOST_NAMES, Acme
 from ..model.names import WILDCARD, covers
-from ..model.public_names import certified_names, preview_wildcard
+from ..model.platform.acme import MOST_NAMES, Acme
+from ..model.platform.public_names import certified_names, preview_wildcard
 from ..problems import Report
 from .dns import CHALLENGES, name_servers, zone_of
 

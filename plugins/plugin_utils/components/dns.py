@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""gdnsd: name servers on the edges, which send users to the nearest site that can serve them (docs/dns.md)."""
+"""gdnsd: name servers on the edges, which send users to the nearest site that can serve them (docs/how-to/dns.md)."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ from collections.abc import Iterable
 from typing import Any
 
 from ..component import Component, Listener, Model, Placement
-from ..model.dns import Dns
-from ..model.inventory import Host, own_site_first
 from ..model.names import WILDCARD
-from ..model.public_names import Check, checks, public_names
+from ..model.platform.dns import Dns
+from ..model.platform.inventory import Host, own_site_first
+from ..model.platform.public_names import Check, checks, public_names
 from ..problems import Report, did_you_mean, listing, shown
 
 # Without authentication: who can connect gets a public certificate for every name in the zones.

@@ -9,14 +9,14 @@ from dataclasses import asdict
 from typing import Any
 
 from ..component import Certificate, Component, Listener, Model, allowed_clients, certificate_name, on
-from ..model.catalog import Catalog
-from ..model.gateway import gateway_view
-from ..model.inventory import Host, Inventory, own_site_first
-from ..model.parameters import check_lines
-from ..model.public_names import checks
-from ..model.service import Service
-from ..model.service_links import local_services
-from ..model.service_names import health_host, main_hostname, metrics_socket
+from ..model.catalog.entries import Catalog
+from ..model.catalog.service import Service
+from ..model.catalog.service_names import health_host, main_hostname, metrics_socket
+from ..model.platform.gateway import gateway_view
+from ..model.platform.inventory import Host, Inventory, own_site_first
+from ..model.platform.parameters import check_lines
+from ..model.platform.public_names import checks
+from ..model.rules.link_rules import local_services
 from ..problems import Report
 from .postgres import (
     LOCAL_ADDRESS,
@@ -81,7 +81,7 @@ MANAGED = {
     "chroot|user|group|uid|gid|daemon|master-worker|pidfile|stats|server-state-.*|hard-stop-after": "remove it: "
     "the platform manages the process",
     "ssl-.*": "remove it: hosts verify each other with TLS 1.3",
-    r"log.*|option \S*log\S*": "remove it: docs/logs.md says what an entry contains",
+    r"log.*|option \S*log\S*": "remove it: docs/how-to/logs.md says what an entry contains",
     "timeout connect": "set platform_timeouts.haproxy.connect_timeout_ms",
     "mode|retries|retry-on|http-.*|default-server|option (redispatch|abortonclose|http|idle|srvtcpka|clitcpka).*|"
     "(srv|cli)tcpka-.*": "remove it: a write must be sent only once, and a dead host must be noticed",
@@ -301,6 +301,7 @@ COMPONENT = Component(
     name="haproxy",
     title="HAProxy",
     runs_on=on("edge", "app"),
+    packages=("haproxy",),
     listeners=(
         Listener("services", BALANCER_PORT, {"haproxy": ("edge", "app")}, on=on("app")),
         METRICS,

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from ..component import Component, Listener, Model, on
-from ..model.parameters import check_parameters
+from ..model.platform.parameters import check_parameters
 from ..model.project_files import absolute
 from ..problems import Report
 
@@ -52,6 +52,7 @@ COMPONENT = Component(
     name="prometheus",
     title="Prometheus",
     runs_on=on("obs"),
+    packages=("prometheus", "promtool"),
     listeners=(
         Listener("web", 9090, {"metrics": ("obs",), "grafana": ("obs",)}, job="prometheus", by_name=True),
     ),

@@ -17,13 +17,13 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ..component import CA_FILE, Certificate, Component, Listener, Model, Placement
-from ..model.catalog import Catalog
-from ..model.events import Consumption
-from ..model.inventory import Host, Inventory, own_site_first
-from ..model.parameters import as_text, check_parameters
-from ..model.secret_references import reference
-from ..model.service import Service
-from ..model.service_names import broker_secret, broker_user, queue_name
+from ..model.catalog.entries import Catalog
+from ..model.catalog.events import Consumption
+from ..model.catalog.secret_references import reference
+from ..model.catalog.service import Service
+from ..model.catalog.service_names import broker_secret, broker_user, queue_name
+from ..model.platform.inventory import Host, Inventory, own_site_first
+from ..model.platform.parameters import as_text, check_parameters
 from ..problems import Report
 from .platform_exporter import forwarded_target
 
@@ -51,7 +51,7 @@ SAFE = {"dead-letter-strategy": "at-least-once", "overflow": "reject-publish"}
 # Parameters that an inventory can't set, and what to do instead.
 MANAGED = {
     r"(\S+\.)?listeners\.\S+|(ssl_options|management|prometheus|stream|mqtt|stomp|web_\w+)\.\S+": "remove it: "
-    "clients connect with TLS, to the ports in docs/ports.md",
+    "clients connect with TLS, to the ports in docs/reference/ports.md",
     r"(auth_|anonymous_|loopback_|(load_)?definitions|password_|default_(user|pass|perm|vhost))\S*": "remove it: "
     "users and permissions follow from the catalog",
     r"(cluster_|quorum_queue\.|raft\.adaptive|queue_\w+_locator|default_(policies|queue_type))\S*": "remove it: "
@@ -281,6 +281,7 @@ COMPONENT = Component(
     name="rabbitmq",
     title="RabbitMQ",
     runs_on=Placement("data, witness, if a service uses it", lambda host, model: host in broker_hosts(model)),
+    packages=("rabbitmq-server",),
     listeners=(
         Listener("clients", PORT, {"services": ("app",)}),
         Listener("epmd", 4369, NODES),

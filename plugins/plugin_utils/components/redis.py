@@ -17,13 +17,13 @@ from ..component import (
     certificate_name,
     reserved_ports,
 )
-from ..model.inventory import Host
-from ..model.redis import in_bytes
-from ..model.redis_instances import DATABASE, Instance, check_redis, instance_of, instances
-from ..model.secret_references import reference
-from ..model.service import Service
-from ..model.service_links import local_services
-from ..model.service_names import REDIS_KEY, owner_role
+from ..model.catalog.redis import in_bytes
+from ..model.catalog.redis_instances import DATABASE, Instance, check_redis, instance_of, instances
+from ..model.catalog.secret_references import reference
+from ..model.catalog.service import Service
+from ..model.catalog.service_names import REDIS_KEY, owner_role
+from ..model.platform.inventory import Host
+from ..model.rules.link_rules import local_services
 from ..problems import Report
 from .postgres import LOCAL_ADDRESS, NODE_PORT, REDIS_AGENT, runs_redis
 
@@ -126,6 +126,7 @@ def _check(model: Model, report: Report) -> None:
 COMPONENT = Component(
     name="redis",
     title="Redis",
+    packages=("valkey-server", "valkey-tools"),
     runs_on=Placement(
         "data, if a service uses it", lambda host, model: host.has("data") and runs_redis(model)
     ),

@@ -10,12 +10,12 @@ from __future__ import annotations
 from typing import Any
 
 from ..component import CA_FILE, Certificate, Component, Listener, Model, Placement
-from ..model.catalog import Catalog
-from ..model.inventory import Host, own_site_first
-from ..model.parameters import as_text, check_parameters
-from ..model.secret_references import reference
-from ..model.service import Service
-from ..model.service_names import valkey_secret
+from ..model.catalog.entries import Catalog
+from ..model.catalog.secret_references import reference
+from ..model.catalog.service import Service
+from ..model.catalog.service_names import valkey_secret
+from ..model.platform.inventory import Host, own_site_first
+from ..model.platform.parameters import as_text, check_parameters
 from ..problems import Report
 
 PORT = 6379
@@ -102,6 +102,7 @@ def _passwords(model: Model) -> list[str]:
 COMPONENT = Component(
     name="valkey",
     title="Valkey",
+    packages=("valkey-server", "valkey-tools"),
     runs_on=Placement(
         "the first data host of each datacenter, if a service uses it",
         lambda host, model: host in valkey_hosts(model),

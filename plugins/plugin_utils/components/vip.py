@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""keepalived: a virtual IP for each site that has one, on one of its edges (docs/dns.md)."""
+"""keepalived: a virtual IP for each site that has one, on one of its edges (docs/how-to/dns.md)."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ import ipaddress
 from typing import Any
 
 from ..component import Component, Listener, Model, Placement
-from ..model.dns import VirtualIp
-from ..model.inventory import Host
+from ..model.platform.dns import VirtualIp
+from ..model.platform.inventory import Host
 from ..problems import Report, did_you_mean, listing, shown
 
 

@@ -40,8 +40,8 @@ from . import (
     pip,
     programs,
     runtimes,
-    sites,
     static_files,
+    static_sites,
 )
 from .backend import build_lock
 from .boundary import Boundary, BoundaryError
@@ -63,7 +63,7 @@ AS_FOLDER = (
 )
 NOT_COMPILED = (
     "{folder}: {names} can't start, because releases run no installation scripts, which would make its compiled part. "
-    "Next: add `node` with its version to the entry; then a host compiles it (docs/builds.md)"
+    "Next: add `node` with its version to the entry; then a host compiles it (docs/how-to/builds.md)"
 )
 LINKED_FOLDER = (
     "{link} is a link out of the repository, so the release does not have it. "
@@ -224,7 +224,7 @@ def _check_python(item: Inputs) -> None:
 
 ERRORS = (
     *(SourceError, LockError, WheelError, pip.PipError, BoundaryError, SandboxError),
-    *(assets.AssetsError, npm.NpmError, programs.ProgramError, git.GitError, sites.SiteError),
+    *(assets.AssetsError, npm.NpmError, programs.ProgramError, git.GitError, static_sites.SiteError),
     *(images.ImageError, dockerfiles.DockerfileError, runtimes.RuntimeLockError),
 )
 
@@ -306,7 +306,7 @@ class _Maker:
         with tempfile.TemporaryDirectory(prefix="tandem-build-") as place:
             folder, archive = Path(place, "source"), Path(place, "static.tar")
             copy_files(item.app.folder, item.files, folder)
-            sites.pack(sites.build(folder, self.cache, self.sandbox), archive)
+            static_sites.pack(static_sites.build(folder, self.cache, self.sandbox), archive)
             self.cache.add_static(item.static, archive)
 
     def _pack(self, item: Inputs) -> tuple[list[Wheel], dict[str, str]]:

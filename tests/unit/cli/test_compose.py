@@ -10,10 +10,11 @@ import pytest
 import yaml
 from click.testing import CliRunner
 
-from tandem_cli import commands, hosts
-from tandem_cli.compose import reading
-from tandem_cli.compose.syntax import ComposeError
-from tandem_cli.compose.writing import Import
+from tandem_cli import commands
+from tandem_cli.scaffold import hosts
+from tandem_cli.scaffold.compose import reading
+from tandem_cli.scaffold.compose.syntax import ComposeError
+from tandem_cli.scaffold.compose.writing import Import
 from tests.support.code_blocks import code_blocks
 from tests.unit.cli.test_new import CATALOG
 
@@ -253,7 +254,7 @@ def test_no_value_gives_a_traceback(project, seed):
 
 
 def test_the_example_of_the_manual(project, monkeypatch):
-    given, written = code_blocks("docs/compose.md", "Coming from docker compose", "yaml")[:2]
+    given, written = code_blocks("docs/how-to/compose.md", "Coming from docker compose", "yaml")[:2]
     (project / "compose.yaml").write_text(given)
     (project / "Dockerfile").write_text("FROM python")
     monkeypatch.setenv("API_KEY", "a key")

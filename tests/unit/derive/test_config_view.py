@@ -28,6 +28,9 @@ def test_all_views_of_all_hosts(case):
         *(
             "acme",
             "cdn_purge",
+            "maintenance",
+            "dashboards",
+            "writable_volumes",
             "apps",
             "smoke",
             "alerts",

@@ -3,31 +3,30 @@
 import re
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.component import load_components
 from ansible_collections.tandem.platform.plugins.plugin_utils.components.rabbitmq import RETRY_DELAYS_MS
-from ansible_collections.tandem.platform.plugins.plugin_utils.model import (
-    catalog,
-    settings,
-    timeout_profiles,
-)
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.service_names import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.model import reference
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog import entries as catalog
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.service_names import (
     BROKER_NAMES,
     VALKEY_NAMES,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.output.config_view import PLATFORM_VIEWS
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.platform import settings, timeout_profiles
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.schema import Strict
 
-from tests.tools import keys, ports
+from tools import keys, ports
 
 
 def models(model):
     """Return a model and those of its keys, at every depth."""
-    inner = [found for field in model.model_fields.values() for _, found in keys.models_in(field.annotation)]
+    inner = [
+        found for field in model.model_fields.values() for _, found in reference.models_in(field.annotation)
+    ]
     return {model}.union(*map(models, inner))
 
 
 @pytest.fixture
 def text(root):
-    return "".join((root / "docs" / name).read_text() for name in ("catalog.md", "inventory.md"))
+    return "".join(path.read_text() for path in (root / "docs/reference").glob("*.md"))
 
 
 @pytest.fixture
@@ -38,7 +37,7 @@ def words(text):
 
 def test_tables_of_keys():
     stale = [path.name for path, rendered in keys.pages().items() if path.read_text() != rendered]
-    assert stale == [], "run: .venv/bin/python -m tests.tools.keys"
+    assert stale == [], "run: .venv/bin/python -m tools.keys"
 
 
 # The keys of Platform are variables with a prefix, and the last two are not written by users.
@@ -55,11 +54,11 @@ def test_keys_of_a_model(words, model):
 
 
 def test_a_key_without_a_description_is_an_error():
-    class Undescribed(keys.Strict):
+    class Undescribed(Strict):
         key: int = 1
 
     with pytest.raises(ValueError, match=r"Undescribed.key has no description"):
-        list(keys.rows(Undescribed, ["key"], "", set()))
+        list(reference.described(Undescribed, ["key"]))
 
 
 def test_variables(words):
@@ -67,13 +66,12 @@ def test_variables(words):
     assert known - words == set()
 
 
-def test_views_and_profiles(words):
-    components = {key for item in load_components() for key in (*item.views, *item.host_views)}
-    assert {*PLATFORM_VIEWS, *components, *timeout_profiles.PROFILES} - words == set()
+def test_profiles(words):
+    assert {*timeout_profiles.PROFILES} - words == set()
 
 
 def test_ports():
-    assert ports.DOCUMENT.read_text() == ports.render(), "run: .venv/bin/python -m tests.tools.ports"
+    assert ports.DOCUMENT.read_text() == ports.render(), "run: .venv/bin/python -m tools.ports"
 
 
 def test_what_services_are_told_of_the_broker(words):

@@ -1,1 +1,0 @@
-"""`tandem new --compose`: write catalog entries for the services of a Compose file (docs/compose.md)."""
