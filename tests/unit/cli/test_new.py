@@ -222,9 +222,11 @@ def test_packages_are_locked(tmp_path, monkeypatch):
     (tmp_path / "app/requirements.txt").write_text("flask\n")
     (tmp_path / "app/app.py").write_text("app = Flask(__name__)\n")
     monkeypatch.setenv("PATH", "/usr/bin:/bin")
-    with pytest.raises(click.UsageError, match="pip install uv"):
+    monkeypatch.setattr("sysconfig.get_path", lambda _: str(tmp_path / "app"))
+    with pytest.raises(click.UsageError, match="pipx install uv"):
         new.application(str(tmp_path / "app"), tmp_path)
-    monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
+    # Beside the command, as after an installation with pipx.
+    monkeypatch.setattr("sysconfig.get_path", lambda _: str(tmp_path))
     assert new.application(str(tmp_path / "app"), tmp_path).keys["wsgi"] == "app:app"
     assert (tmp_path / "app/requirements.lock").read_text() == "flask==1\n"
 

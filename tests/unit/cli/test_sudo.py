@@ -32,7 +32,6 @@ def passwords(run, monkeypatch):
             return 0 if found[-1] else 2
 
     monkeypatch.setattr(subprocess, "Popen", Playbook)
-    monkeypatch.setattr(running, "missing_collection", str)
     monkeypatch.setattr(click, "prompt", lambda *_, **__: answers.pop())
     yield found
     sudo.ask.cache_clear()

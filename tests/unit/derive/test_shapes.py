@@ -88,7 +88,7 @@ def test_a_component_runs_if_it_is_used_or_was(case, component, created, view):
     case.files[f"{SECRETS}/{created}"] = None
     assert case.platform_views[component][view]
     assert list(case.platform_views["unused"]) == [component]
-    assert f"-e component={component}" in str(case.derive().warnings)
+    assert f"tandem remove-component {component}" in str(case.derive().warnings)
 
 
 def test_a_used_component_is_not_reported(shop):

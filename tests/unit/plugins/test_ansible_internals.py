@@ -20,7 +20,7 @@ ROOT = Path(__file__).resolve().parents[3]
 PASSWORDS = [("default", VaultSecret(b"dummy"))]
 ACTION = """\
 from ansible.plugins.action import ActionBase
-from ansible_collections.tandem.platform.plugins.plugin_utils import ansible_internals as internals
+from ansible_collections.tandem.platform.plugins.plugin_utils.controller import ansible_internals as internals
 
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
@@ -30,7 +30,7 @@ CALLBACK = """\
 import json
 from ansible.plugins.callback import CallbackBase
 from ansible.template import trust_as_template
-from ansible_collections.tandem.platform.plugins.plugin_utils import ansible_internals as internals
+from ansible_collections.tandem.platform.plugins.plugin_utils.controller import ansible_internals as internals
 
 class CallbackModule(CallbackBase):
     def {}(self, given):

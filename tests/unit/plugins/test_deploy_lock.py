@@ -21,7 +21,7 @@ def test_the_second_run_is_refused_with_the_owner(acquire):
     acquire("alice")
     acquire("alice")  # a playbook may import the play twice
     with pytest.raises(
-        deploy_lock.LockError, match=r"alice@laptop has been deploying users for 0 min.*: rm .*lock on"
+        deploy_lock.LockError, match=r"alice@laptop has been deploying users for 0 min.*: tandem unlock"
     ):
         acquire("bob")
 

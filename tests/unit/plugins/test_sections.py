@@ -149,7 +149,7 @@ def test_each_play_of_the_real_site_is_in_the_section_that_has_begun():
 
 
 def test_a_route_is_no_input_of_the_databases():
-    assert inputs.reads("postgres").view_keys == {"backup_copy", "certificates"}
+    assert inputs.reads("postgres").view_keys == {"backup_copy"}
     assert {"postgres_parameters", "pgbackrest_time"} <= inputs.reads("postgres").variables
     assert [name for name in inputs.SECTIONS if "views" in inputs.reads(name).keys] == ["services"]
     assert [name for name in inputs.SECTIONS if inputs.reads(name).releases] == ["services"]

@@ -69,8 +69,8 @@ def test_a_documented_command_is_accepted(line):
 
 
 def test_hooks_receive_the_former_variables(tmp_path):
-    """Also after a deployment that fails, here because the inventory is empty."""
-    (tmp_path / "inventory.yml").write_text("all: {}\n")
+    """Also after a deployment that fails, here because the inventory is invalid."""
+    (tmp_path / "inventory.yml").write_text("platform: {hosts: {one: {}}}\n")
     (tmp_path / "hooks").mkdir()
     for name in ("before-deploy", "after-deploy"):
         (tmp_path / "hooks" / name).write_text(f"#!/bin/sh\nenv > {name}.txt\n")
