@@ -12,7 +12,6 @@ HOST = BROKERS[1]
 # Writes the newest segment of the metadata's Raft log again, without one entry in its middle.
 DAMAGE = r"""
 set -e
-systemctl restart tandem-rabbitmq  # moves the entries from the write-ahead log to a segment
 systemctl stop tandem-rabbitmq
 segment=$(ls /var/lib/rabbitmq/mnesia/*/coordination/*/*/*.segment | tail -n 1)
 erl -noshell -pa /usr/lib/rabbitmq/lib/rabbitmq_server-*/plugins/ra-*/ebin -eval "
@@ -36,7 +35,10 @@ RETURNED = (
 
 def test_a_node_with_damaged_metadata_returns(lab, logs):
     lab.run(HOST, ["rm", "-rf", "/var/lib/rabbitmq/mnesia/damaged"]).check_returncode()
-    with Load(lab, logs / "damaged-metadata.log", seconds=600) as load:
+    # It moves the entries from the write-ahead log to a segment.
+    lab.run(HOST, ["systemctl", "restart", "tandem-rabbitmq"], timeout=120).check_returncode()
+    # A light load: on two busy cores, one start of RabbitMQ takes two minutes.
+    with Load(lab, logs / "damaged-metadata.log", seconds=600, orders=1, reads=2) as load:
         done = lab.run(HOST, ["sh", "-c", DAMAGE], timeout=120)
         assert "failed" in done.stderr, f"the node started with damaged metadata: {done.stdout}{done.stderr}"
         began = time.monotonic()
