@@ -17,6 +17,7 @@ import yaml
 
 from tandem_cli.commands.common import (
     examples,
+    has_terminal,
 )
 from tandem_cli.runner import collection
 from tandem_cli.runner.running import execute
@@ -107,11 +108,6 @@ def read_compose(
     if found:
         found.read({})
     return found
-
-
-def on_terminal() -> bool:
-    """Return whether somebody can answer."""
-    return sys.stdin.isatty()
 
 
 def ask_operators(hosts: str) -> str:
@@ -406,7 +402,7 @@ def new(
             value_proc=hosts_text,
         )
         datacenters = count_datacenters(hosts, datacenters)
-        if operators is None and on_terminal():
+        if operators is None and has_terminal():
             operators = ask_operators(hosts)
         elif operators:
             warn_if_outside(operators, hosts)

@@ -14,6 +14,7 @@ from tandem_cli.commands.common import (
     Group,
     confirm,
     examples,
+    has_terminal,
     json_option,
     no_question_option,
     one_service,
@@ -58,7 +59,7 @@ def list_secrets(service: str | None, **options: Any) -> None:
 @playbook_options
 def set_secret(service: str, name: str, **options: Any) -> None:
     """Ask for the value of the secret NAME of SERVICE, or read it from the standard input."""
-    if sys.stdin.isatty():
+    if has_terminal():
         value = click.prompt("Value", hide_input=True, confirmation_prompt=True).encode()
     else:
         value = value_of(sys.stdin.buffer.read())
@@ -201,7 +202,7 @@ def input_lines() -> Iterator[str]:
 
 def ask(what: str, lines: Iterator[str]) -> str:
     """Return a key that the user enters, or without a terminal the next one of `lines`."""
-    return str(click.prompt(what, hide_input=True) if sys.stdin.isatty() else next(lines, "")).strip()
+    return str(click.prompt(what, hide_input=True) if has_terminal() else next(lines, "")).strip()
 
 
 def print_value(options: dict[str, Any], **variables: str) -> NoReturn:

@@ -302,7 +302,7 @@ def test_the_catalog_can_have_another_name(shop, tmp_path):
     ],
 )
 def test_the_operators_are_asked_and_warned(run, tmp_path, monkeypatch, answers, operators):
-    monkeypatch.setattr(new, "on_terminal", lambda: True)
+    monkeypatch.setattr(new, "has_terminal", lambda: True)
     words = ["new", str(tmp_path / "shop"), *ANSWERS, "--app="]
     done = CliRunner().invoke(commands.main, words, input="\n".join([*answers, ""]))
     assert done.exit_code == 0, done.output

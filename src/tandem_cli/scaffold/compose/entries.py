@@ -230,7 +230,7 @@ def _files(one: Container, service: Service, folder: Path, project: Project) -> 
 
 def _add_part(service: Service, one: Container, keys: dict[str, Any], project: Project) -> None:
     """Add a part with the keys that differ from those that it inherits."""
-    main, inherited = service.entries[service.name], INHERITED
+    main = service.entries[service.name]
     main["files"] = keys.pop("files") | main["files"]
     if further := sorted(main["environment"].keys() - keys["environment"].keys()):
         project.note(one.name, f"it now also has these variables of {service.name}: {', '.join(further)}")
@@ -239,7 +239,7 @@ def _add_part(service: Service, one: Container, keys: dict[str, Any], project: P
     }
     part: dict[str, Any] = {"part_of": service.name}
     for key in dict.fromkeys([*keys, "limits", "logging"]):
-        value, of_main = keys.get(key, {}), main.get(key) if key in inherited else None
+        value, of_main = keys.get(key, {}), main.get(key) if key in INHERITED else None
         if value != of_main and (value or of_main or key == "entrypoint"):
             part[key] = value
     if "entrypoint" in main and "entrypoint" not in keys:
