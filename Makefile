@@ -83,7 +83,7 @@ changed-apps: setup
 .PHONY: newest-core
 newest-core: setup ## Test the plugins with the newest supported ansible-core; needs python3.13 or newer on PATH
 	@uv venv -q --allow-existing --no-python-downloads --python '>=3.13' .cache/newest-core
-	@uv pip install -q --python .cache/newest-core --group dev --editable . --overrides <(printf 'ansible==15.0.0\nansible-core~=2.22.0')
+	@uv pip install -q --python .cache/newest-core --group dev --editable ".[console]" --overrides <(printf 'ansible==15.0.0\nansible-core~=2.22.0')
 	@PATH=$(CURDIR)/.cache/newest-core/bin:$$PATH pytest -n 2 tests/unit/plugins tests/unit/cli/test_reading.py
 
 .PHONY: configurations
@@ -142,6 +142,10 @@ cdn: setup ## Put a CDN in front of the running lab's edges: who is admitted, wh
 .PHONY: observe
 observe: setup packages ## Test dashboards, logs, alerts and notifications on the running lab, also during faults (about an hour)
 	@$(PYTEST) tests/observability -v -s
+
+.PHONY: console
+console: setup ## Test `tandem console` in Chromium on the running lab under load, and while a host is killed (five minutes)
+	@$(PYTEST) tests/console -v -s
 
 .PHONY: entry
 entry: setup ## Test name servers and virtual IPs on the running lab, also during faults (a quarter of an hour)

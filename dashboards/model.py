@@ -35,11 +35,12 @@ class Kind(StrEnum):
 
 @dataclass(frozen=True)
 class Query:
-    """One query: PromQL or LogQL, and how its series are called."""
+    """One query: PromQL or LogQL, and how its series are called. `logsql`: the same as LogQL, for VictoriaLogs."""
 
     expr: str
     legend: str = ""
     source: Source = Source.PROMETHEUS
+    logsql: str = ""
 
 
 @dataclass(frozen=True)
@@ -79,6 +80,7 @@ class Panel:
 
     ``empty`` says why it may rightly show nothing; without it, nothing is a fault. ``filled``: only for want of
     requests, or because of what a person chose; with everything chosen, under load, nothing is a fault all the same.
+    ``about_loki``: it shows metrics of Loki or Promtail.
     """
 
     title: str
@@ -97,6 +99,7 @@ class Panel:
     repeat: str | None = None
     empty: str | None = None
     filled: bool = False
+    about_loki: bool = False
 
     @property
     def may_be_empty(self) -> bool:
@@ -123,7 +126,7 @@ class Ask(StrEnum):
 
 @dataclass(frozen=True)
 class Variable:
-    """What a person can choose. ``expr`` of LABEL: the series whose values of ``value_of`` are offered."""
+    """What a person can choose. ``expr`` or ``logsql`` of LABEL: those whose values of ``value_of`` are offered."""
 
     name: str
     label: str
@@ -132,6 +135,7 @@ class Variable:
     expr: str = ""
     value_of: str = ""
     choices: tuple[str, ...] = ()
+    logsql: str = ""
 
 
 @dataclass(frozen=True)

@@ -25,6 +25,7 @@ class Options(TypedDict, total=False):
     repeat: str | None
     empty: str | None
     filled: bool
+    about_loki: bool
 
 
 def series(title: str, description: str, unit: str, *queries: Query, **options: Unpack[Options]) -> Panel:
@@ -62,15 +63,15 @@ def states(title: str, description: str, *queries: Query, **options: Unpack[Opti
     return Panel(title, description, "none", Kind.STATES, queries, **chosen)
 
 
-def logs(title: str, description: str, expr: str, **options: Unpack[Options]) -> Panel:
+def logs(title: str, description: str, expr: str, logsql: str, **options: Unpack[Options]) -> Panel:
     """Lines of log, the newest first."""
     chosen: Options = {"width": 24, "height": 14, **options}
-    return Panel(title, description, "none", Kind.LOGS, (Query(expr, source=Source.LOKI),), **chosen)
+    return Panel(title, description, "none", Kind.LOGS, (lines(expr, logsql),), **chosen)
 
 
-def lines(expr: str, legend: str = "") -> Query:
-    """A LogQL query that gives numbers."""
-    return Query(expr, legend, Source.LOKI)
+def lines(expr: str, logsql: str, legend: str = "") -> Query:
+    """A query of logs, in LogQL and in LogsQL."""
+    return Query(expr, legend, Source.LOKI, logsql)
 
 
 def at_most(warn: float, bad: float) -> tuple[Step, ...]:

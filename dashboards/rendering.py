@@ -24,8 +24,21 @@ LINES = 200
 
 
 def text(board: Board) -> str:
-    """The dashboard's file; the same for the same dashboard."""
-    return json.dumps(render(board), cls=JSONEncoder, sort_keys=True, indent=1) + "\n"
+    """The dashboard's file; the same for the same dashboard. It has two keys that Grafana lacks: `logsql`, `needs`."""
+    found = json.loads(json.dumps(render(board), cls=JSONEncoder))
+    written = [panel for panel in found["panels"] if panel["type"] != "row"]
+    for panel, entry in zip(board.panels(), written, strict=True):
+        if panel.about_loki:
+            entry["needs"] = "loki"
+        for query, target in zip(panel.queries, entry["targets"], strict=True):
+            if query.logsql:
+                target["logsql"] = query.logsql
+    for variable, entry in zip(
+        board.variables, found["templating"]["list"][len(board.sources()) :], strict=True
+    ):
+        if variable.logsql:
+            entry["logsql"] = variable.logsql
+    return json.dumps(found, sort_keys=True, indent=1) + "\n"
 
 
 def render(board: Board) -> dashboard.Dashboard:

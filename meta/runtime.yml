@@ -33,6 +33,7 @@ plugin_routing:
     service_migrations: *usual
     service_status: *usual
     service_traffic: *usual
+    store_queries: *usual
     smoke: *usual
     upload_folders: *usual
     # Former names, also of the action plugins that modules have.

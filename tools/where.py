@@ -7,6 +7,14 @@ from typing import Any
 
 from lab import Lab
 
+# With the variables that `make lab` has set.
+SETTINGS = [
+    f"{name}={os.environ[name]} "
+    for name in ("ANSIBLE_INVENTORY", "TANDEM_LAB_OBSERVABILITY")
+    if name in os.environ
+]
+CONSOLE = f"See it in a browser:\n  {''.join(SETTINGS)}.venv/bin/tandem console"
+
 
 def _logs(env: dict[str, Any]) -> str:
     """Return the lines about the web page of each datacenter's log store; none without observability."""
@@ -34,7 +42,7 @@ The platform is up, on one host.
   the host   ./lab/lab ssh {host}
   services   export ANSIBLE_INVENTORY=inventories/lab-one; .venv/bin/tandem ps notes
 Next: docs/README.md, .venv/bin/tandem --help; `./lab/lab stop {host}` stops the host, `make lab-down` the whole lab.
-"""
+{CONSOLE}"""
 
 
 def _shop(env: dict[str, Any], curl: str) -> str:
@@ -57,7 +65,7 @@ The platform is up.
   ./lab/lab kill {first}  # powers off the host of the primary database; ./lab/lab boot {first} boots it again
   ./lab/lab cut {site}  # disconnects a datacenter; ./lab/lab heal reconnects it
 Next: make test, docs/, ./lab/lab status, .venv/bin/tandem --help; `make lab-down` stops everything.
-"""
+{CONSOLE}"""
 
 
 def main() -> None:

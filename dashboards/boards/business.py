@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dashboards import units
+from dashboards import logsql, units
 from dashboards.boards import names
 from dashboards.model import Board, Query, Row
 from dashboards.panels import at_least, at_most, lines, logs, series, stacked, stat
@@ -11,6 +11,7 @@ from dashboards.variables import ORDER
 
 ORDERED = 'increase(orders_total{state="created"}[$__range])'
 LOGINS = '{service="users"} | json route="route", status="status" | route="/users/login"'
+LOGINS_LOGSQL = '{_NAMESPACE="users"} "/users/login" | unpack_json | filter route:="/users/login"'
 
 
 def share(state: str) -> str:
@@ -161,14 +162,18 @@ PEOPLE = Row(
 )
 
 LOGS = Row(
-    "From the logs in Loki",
+    "From the logs",
     (
         series(
             "Logins",
             "Responses of the service users to logins, by status: 200 succeeded, 401 rejected, 429 too many attempts. "
             "The audit log has the accounts.",
             units.PER_SECOND,
-            lines(f"sum by (status) (rate({LOGINS} [$__auto]))", "{{status}}"),
+            lines(
+                f"sum by (status) (rate({LOGINS} [$__auto]))",
+                f"{LOGINS_LOGSQL} | stats by (status) rate()",
+                "{{status}}",
+            ),
             width=24,
             empty="there are no logins",
             filled=True,
@@ -177,6 +182,7 @@ LOGS = Row(
             "All lines of the order",
             "From the services and workers that processed it; enter the order id above.",
             "{site=~`.+`} | order_id=`$order_id` | order_id != ``",
+            logsql.with_field("order_id"),
             empty="no order is selected",
         ),
     ),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dashboards import units
+from dashboards import logsql, units
 from dashboards.boards import names
 from dashboards.model import Board, Query, Row
 from dashboards.panels import DOWN, UP, at_most, logs, series, states, table
@@ -209,6 +209,7 @@ REST = Row(
             "Warnings and errors",
             "Of all programs on the selected hosts.",
             f"{{{THIS},level=~`warning|error|critical`}}",
+            f"{{{THIS}}} {logsql.WARNINGS}",
             empty="there are no warnings or errors",
         ),
     ),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dashboards import units
+from dashboards import logsql, units
 from dashboards.boards import names
 from dashboards.model import Board, Query, Row
 from dashboards.panels import lines, logs, series, stacked
@@ -10,6 +10,8 @@ from dashboards.variables import LEVEL, LOG_HOST, LOG_SERVICE, LOG_SITE, REQUEST
 
 CHOSEN = '{site=~"$site",host=~"$host",service=~"$service",level=~"$level"}'
 FOUND = f"{CHOSEN} |~ `(?i)$search`"
+STREAMS = f'{{site=~"$site",host=~"$host"}} {logsql.OF_SERVICES}'
+MATCHING = f'{STREAMS} _msg:~"(?i)$search" {logsql.LEVEL} | filter level:~"^($level)$"'
 
 HOW_MANY = Row(
     "How many",
@@ -18,7 +20,11 @@ HOW_MANY = Row(
             "Lines by service",
             "Lines that match the selection and the text.",
             units.PER_SECOND,
-            lines(f"sum by (service) (rate({FOUND} [$__auto]))", "{{service}}"),
+            lines(
+                f"sum by (service) (rate({FOUND} [$__auto]))",
+                f"{MATCHING} {logsql.SERVICE} | stats by (service) rate()",
+                "{{service}}",
+            ),
             width=12,
             links=(names.THIS_SERVICE,),
         ),
@@ -26,7 +32,11 @@ HOW_MANY = Row(
             "Lines by level",
             "Lines that match the selection and the text.",
             units.PER_SECOND,
-            lines(f"sum by (level) (rate({FOUND} [$__auto]))", "{{level}}"),
+            lines(
+                f"sum by (level) (rate({FOUND} [$__auto]))",
+                f"{MATCHING} | stats by (level) rate()",
+                "{{level}}",
+            ),
             width=12,
         ),
         series(
@@ -36,6 +46,7 @@ HOW_MANY = Row(
             lines(
                 "sum by (service)"
                 ' (rate({site=~"$site",host=~"$host",service=~"$service",level=~`error|critical`} [$__auto]))',
+                f"{STREAMS} {logsql.ERRORS} {logsql.SERVICE} | stats by (service) rate()",
                 "{{service}}",
             ),
             width=24,
@@ -52,6 +63,7 @@ LINES = Row(
             "Lines",
             "Lines that match the selection and the text (a regular expression); the newest 200.",
             FOUND,
+            MATCHING,
         ),
     ),
 )
@@ -63,12 +75,11 @@ ONE = Row(
             "All lines of the request",
             "From edge, router, services, workers, and failures of load balancers; enter the request id above.",
             '{site=~"$site"} | request_id=`$request_id` | request_id != ``',
+            f'{{site=~"$site"}} {logsql.with_field("request_id")}',
             empty="no request is selected",
         ),
     ),
 )
-
-OTHER_STORE = "logs are not stored in Loki"
 
 WAY = Row(
     "Delivery",
@@ -81,7 +92,7 @@ WAY = Row(
                 'sum by (site) (rate(promtail_sent_entries_total{site=~"$site"}[$__rate_interval]))',
                 "{{site}}",
             ),
-            empty=OTHER_STORE,
+            about_loki=True,
         ),
         series(
             "Tried again",
@@ -93,16 +104,17 @@ WAY = Row(
             ),
             links=(names.THIS_HOST,),
             empty="a series begins with the first retry",
+            about_loki=True,
         ),
         series(
             "Lost",
-            "Lines that a Loki rejected permanently, by reason: docs/logs.md.",
+            "Lines that a Loki rejected permanently, by reason: docs/how-to/logs.md.",
             units.PER_SECOND,
             Query(
                 'sum by (reason) (rate(promtail_dropped_entries_total{site=~"$site"}[$__rate_interval]))',
                 "{{reason}}",
             ),
-            empty=OTHER_STORE,
+            about_loki=True,
         ),
         series(
             "Streams",
@@ -110,7 +122,7 @@ WAY = Row(
             units.COUNT,
             Query("sum by (site) (loki_ingester_memory_streams)", "{{site}}"),
             width=12,
-            empty=OTHER_STORE,
+            about_loki=True,
         ),
         series(
             "Received by Loki",
@@ -120,7 +132,7 @@ WAY = Row(
                 "sum by (site) (rate(loki_distributor_bytes_received_total[$__rate_interval]))", "{{site}}"
             ),
             width=12,
-            empty=OTHER_STORE,
+            about_loki=True,
         ),
     ),
 )
@@ -128,7 +140,7 @@ WAY = Row(
 BOARD = Board(
     names.LOGS,
     "Logs",
-    "Lines of everything on all hosts, from the chosen datacenter's Loki.",
+    "Lines of everything on all hosts, from the log store of one datacenter.",
     (HOW_MANY, LINES, ONE, WAY),
     (LOG_SITE, LOG_HOST, LOG_SERVICE, LEVEL, SEARCH, REQUEST),
     span="now-1h",

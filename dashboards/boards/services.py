@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dashboards import units
+from dashboards import logsql, units
 from dashboards.boards import names
 from dashboards.model import Board, Link, Query, Row
 from dashboards.panels import NO, YES, at_least, at_most, logs, series, stacked, stat
@@ -234,6 +234,7 @@ LINES = Row(
             "Warnings and errors",
             "Of the selected services; the request id of a line links to all lines of the request.",
             f"{{{THIS},level=~`warning|error|critical`}}",
+            f'{{site=~"$site"}} {logsql.OF_SERVICES} {logsql.WARNINGS}',
             links=(Link(names.LOGS, "Logs", keep=("service",)),),
             empty="there are no warnings or errors",
         ),

@@ -9,15 +9,22 @@ from dashboards.panels import lines, stacked
 from dashboards.variables import LOG_SITE
 
 
-def entries(title: str, description: str, service: str, event: str, label: str, more: str = "") -> Panel:
-    """Return a panel with the entries of an event per minute, by a field."""
+def entries(title: str, description: str, service: str, event: str, label: str, source: str = "") -> Panel:
+    """Return a panel with the entries of an event per minute, by a field. `source`: a pattern for that field."""
     fields = f'event="event", {label}="{label}", source="source"'
-    found = f'{{service="{service}",site=~"$site"}} | json {fields} | event="{event}"{more}'
+    found = f'{{service="{service}",site=~"$site"}} | json {fields} | event="{event}"'
+    same = f'{{_NAMESPACE="{service}",site=~"$site"}} "{event}" | unpack_json | filter event:="{event}"'
+    if source:
+        found, same = f'{found} | source=~"{source}"', f'{same} source:~"^({source})$"'
     return stacked(
         title,
         description,
         units.PER_MINUTE,
-        lines(f"sum by ({label}) (rate({found} [$__auto])) * 60", f"{{{{{label}}}}}"),
+        lines(
+            f"sum by ({label}) (rate({found} [$__auto])) * 60",
+            f"{same} | stats by ({label}) rate() as entries | math entries * 60 as entries",
+            f"{{{{{label}}}}}",
+        ),
         width=12,
         links=(names.ITS_LOGS,),
         empty="there were none",
@@ -33,7 +40,7 @@ WEATHER = Row(
             "weather",
             "weather",
             "city",
-            ' | source=~"cache|stale"',
+            "cache|stale",
         ),
         entries(
             "External requests by city",
@@ -68,7 +75,7 @@ LOGINS = Row(
 BOARD = Board(
     names.WEATHER,
     "Weather",
-    "The weather application, from the log entries of the chosen datacenter's Loki.",
+    "The weather application, from its log entries.",
     (WEATHER, LOGINS),
     (LOG_SITE,),
 )

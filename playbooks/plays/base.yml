@@ -6,6 +6,14 @@
   gather_subset: ["!all", virtual]
   become: true
   tasks:
+    - name: Download the key of Grafana's repository, and check its fingerprint
+      ansible.builtin.set_fact:
+        grafana_source: "{{ wanted.source | combine({'key': lookup('tandem.platform.repository_key', wanted.key_url, fingerprint=wanted.fingerprint)}) }}"
+      vars:
+        wanted: "{{ platform.grafana_repository }}"
+      run_once: true
+      when: platform.grafana_repository is not none
+
     - name: Configure the system
       ansible.builtin.import_role:
         name: tandem.platform.base
@@ -13,7 +21,7 @@
       vars:
         base_etc_hosts: "{{ platform.views[inventory_hostname].etc_hosts }}"
         base_domain: "{{ platform_domain }}"
-        base_apt_repositories: "{{ platform.apt_repositories }}"
+        base_apt_repositories: "{{ platform.apt_repositories + ([] if platform.grafana_repository is none else [grafana_source]) }}"
 
     # In one transaction, which takes much less time than one for each role. None of their services starts.
     - name: Install the packages of the components

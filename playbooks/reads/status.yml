@@ -4,24 +4,19 @@
   hosts: platform:!unreachable
   gather_facts: false
   become: true
-  vars:
-    # The dead man's switch always fires.
-    status_always_firing: [DeadMansSwitch, Watchdog]
-    databases: "{{ platform.postgres.databases | map(attribute='name') }}"
-    broker: "{{ platform.rabbitmq.nodes | selectattr('host', 'equalto', inventory_hostname) | map(attribute='name') }}"
-    address: "{{ platform.hosts[inventory_hostname].address }}"
+  vars_files: [../vars/status.yml]
   tasks:
     - name: Get the state of the host
       tandem.platform.platform_status:
-        monitor_port: "{{ platform.postgres.monitor.port if platform.postgres.monitor.host == inventory_hostname else 0 }}"
-        databases: "{{ dict(databases | zip(databases)) if 'data' in group_names else {} }}"
-        broker_node: "{{ broker | first | default('') }}"
-        redis: "{{ inventory_hostname in platform.redis.hosts }}"
-        repository: "{{ (platform.backups.repositories.index(inventory_hostname) + 1) if inventory_hostname in platform.backups.repositories else 0 }}"
-        fingerprint: "{{ lookup('tandem.platform.secret_archive') if inventory_hostname in platform.backups.repositories else '' }}"
-        backup_copy: "{{ platform.views[inventory_hostname].backup_copy is not none }}"
-        alertmanager: "{{ 'https://' ~ address ~ ':9093' if 'obs' in group_names else '' }}"
-        log_store: "{{ inventory_hostname in platform.logs.victorialogs | map(attribute='host') }}"
+        monitor_port: "{{ status_wanted.monitor_port }}"
+        databases: "{{ status_wanted.databases }}"
+        broker_node: "{{ status_wanted.broker_node }}"
+        redis: "{{ status_wanted.redis }}"
+        repository: "{{ status_wanted.repository }}"
+        fingerprint: "{{ status_wanted.fingerprint }}"
+        backup_copy: "{{ status_wanted.backup_copy }}"
+        alertmanager: "{{ status_wanted.alertmanager }}"
+        log_store: "{{ status_wanted.log_store }}"
       register: status_seen
       # A host that fails during this play is listed as one that does not answer.
       ignore_unreachable: true

@@ -55,19 +55,7 @@ def status_report(
     always_firing: Sequence[str] = (),
 ) -> dict[str, Any]:
     """Return the report as plain data."""
-    sites = {name: host["site"] for name, host in platform["hosts"].items()}
-    groups = {name: host["classes"] for name, host in platform["hosts"].items()}
-    known = reports.Platform(
-        platform["name"],
-        sites,
-        always_firing,
-        platform["guarantee"],
-        bool(platform["rabbitmq"]["nodes"]),
-        platform.get("network", {}),
-        groups,
-        has_outboxes=any(service["publishes"] for service in platform["services"].values()),
-        has_alerts="alertmanager" not in platform["idle_components"],
-    )
+    known = reports.described(platform, always_firing)
     return vars(reports.report(found, away or {}, known, datetime.now(UTC)))
 
 

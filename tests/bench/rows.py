@@ -14,10 +14,13 @@ from pathlib import Path
 
 from tests.bench import idle
 from tests.bench.subject import Subject
+from tests.support.console import chromium, console
+from tests.support.playbook import ROOT, observed
 
 IDLE_SECONDS = 60
 BOOT_SECONDS = 600
 DELAY_MILLISECONDS = 80
+CONSOLE = "`tandem console`: the overview; with all states; a dashboard after that"
 
 Figures = dict[str, str]
 
@@ -142,6 +145,25 @@ def status(subject: Subject) -> Figures:
     return {"`tandem status`, `ps`, `logs`": f"{', '.join(f'{seconds:.1f}' for seconds, _ in runs)} s"}
 
 
+def console_pages(subject: Subject) -> Figures:
+    """From `tandem console` until a running Chromium shows all hosts, and from a click until it shows a dashboard."""
+    if subject.version.checkout != ROOT or not observed():
+        return {CONSOLE: "none"}
+    with chromium() as page:
+        started = time.monotonic()
+        with console() as address:
+            page.goto(address)
+            page.locator(".host").first.wait_for()
+            first = time.monotonic()
+            page.locator("#verdict:not(.unknown)").wait_for()
+            whole = time.monotonic()
+            page.get_by_role("link", name="Dashboards").click()
+            page.locator(".plot .trace").first.wait_for(state="attached")
+            return {
+                CONSOLE: f"{first - started:.1f}; {whole - started:.1f}; {time.monotonic() - whole:.1f} s"
+            }
+
+
 def at_rest(subject: Subject) -> Figures:
     """What the platform's hosts use while the lab has no requests."""
     time.sleep(10)
@@ -176,6 +198,7 @@ ROWS: dict[str, Callable[[Subject], Figures]] = {
     "release": release,
     "delay": delay,
     "status": status,
+    "console": console_pages,
     "idle": at_rest,
     "boot": boot,
 }

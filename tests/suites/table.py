@@ -115,6 +115,7 @@ SUITES = (
     end_to_end("0_applications", "releases/ src/ builds", Needs.NOTHING, ("tests/e2e/apps/",)),
     end_to_end("0_checkouts", "review deployment_record deploy_lock", Needs.NOTHING),
     end_to_end("0_compose", "scaffold/compose/ start_image", Needs.NOTHING, ("tests/e2e/apps/compose/",)),
+    end_to_end("0_grafana", "grafana loki promtail repositor", Needs.NOTHING),
     end_to_end("0_mistakes", "secret branches boundary", Needs.NOTHING),
     end_to_end("0_new_user", "src/", Needs.NOTHING, ("examples/",)),
     end_to_end("0_servers", "examin addressing sudo firewall packages", Needs.NOTHING),
@@ -161,6 +162,7 @@ SUITES = (
     end_to_end("8_no_apps", "roles/nginx"),
     target("acme", "acme roles/nginx", Needs.SHOP),
     target("cdn", "cdn cache_purge roles/nginx", Needs.SHOP),
+    target("console", "console store_queries dashboards channel", Needs.OBSERVED),
     target("observe", "prometheus alert grafana logs journal exporter", Needs.OBSERVED, "observability"),
     Suite(
         "faults",

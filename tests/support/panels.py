@@ -1,6 +1,6 @@
 """Run every query of every panel in Prometheus, with values for its variables, and return the problems.
 
-Queries to Loki are left out: the lab stores logs in VictoriaLogs.
+Panels of logs are left out: `make console` reads them from VictoriaLogs.
 """
 
 from __future__ import annotations
@@ -80,7 +80,7 @@ def ask_all(boards: Iterable[Board], query: Asker) -> Iterator[Answer]:
         values = everything(board)
         for panel in board.panels():
             for asked in panel.queries:
-                if asked.source is not Source.PROMETHEUS:
+                if asked.source is not Source.PROMETHEUS or panel.about_loki:
                     continue
                 expr = filled(asked.expr, values)
                 try:

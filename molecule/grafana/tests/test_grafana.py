@@ -63,7 +63,7 @@ def test_without_a_package_nothing_is_done_and_one_line_says_so(without: Any) ->
         output = play("--limit", "m-grafana-no,localhost", *options)
         text = " ".join(output.split())  # Ansible breaks long lines
         assert text.count("Grafana is not installed on m-grafana-no: no package repository has grafana") == 1
-        assert "add a repository to platform_apt_repositories" in text
+        assert "set platform_grafana to true" in text
         assert "changed=0" in text and not re.search("changed=[1-9]", text)
     assert not without.file("/etc/tandem/grafana").exists
     assert "3000" not in said(without, "ss -Hlnt")

@@ -126,7 +126,7 @@ class Channel:
                 "listener": listener.fileno(),
                 "place": str(self._place),
                 "playbook": (multiprocessing.parent_process() or multiprocessing.current_process()).pid,
-                "command": self._command(),
+                "command": self.command(),
                 "files": code_files(),
                 "code_folder": os.environ.get("TANDEM_CODE_FOLDER", CODE_FOLDER),
             }
@@ -141,9 +141,9 @@ class Channel:
         with relay.stdin:
             relay.stdin.write(json.dumps(settings).encode())
 
-    def _command(self) -> list[str]:
+    def command(self, boot: str = BOOT) -> list[str]:
         """Return `ssh` with the command that starts the server as root."""
-        connection, remote = self._connection, shlex.join([PYTHON, "-I", "-c", BOOT])
+        connection, remote = self._connection, shlex.join([PYTHON, "-I", "-c", boot])
         if connection.get_option("remote_user") != "root":
             remote = connection.become.build_become_command(remote, connection._shell)
         connection.set_option("verbosity", 0)

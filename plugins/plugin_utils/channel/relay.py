@@ -34,12 +34,13 @@ class Ended(Exception):
     """The playbook or the connection has ended."""
 
 
-class Relay:
-    """`command`: `ssh` with the program for the host. `playbook`: a process. `place`: the path of the socket."""
+class Connection:
+    """`command`: `ssh` with the program for the host. `errors`: a file for its messages."""
 
-    def __init__(self, command: list[str], playbook: int, place: Path) -> None:
-        self.playbook, self.place = playbook, place
-        self.ssh: Any = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    def __init__(self, command: list[str], errors: IO[bytes] | None = None) -> None:
+        self.ssh: Any = subprocess.Popen(
+            command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors
+        )
         self.received = bytearray()
         self.heard = time.monotonic()
 
@@ -55,21 +56,6 @@ class Relay:
         if b"false" in greeting:
             self.send(archive(contents) + b"\n")
         self.line(OPEN_SECONDS)
-
-    def serve(self, listener: socket.socket) -> None:
-        """Pass requests and answers on, until a task sends an empty request. Raises `Ended`."""
-        while True:
-            if not self.wait(SILENCE_SECONDS, listener):
-                self.received.clear()
-                continue
-            with listener.accept()[0] as task:
-                task.sendall(b"\n")
-                request = task.makefile("rb").readline()
-                if not request.endswith(b"]\n"):
-                    self.close()
-                    return
-                self.send(request)
-                task.sendall(self.line(float("inf")))
 
     def send(self, line: bytes) -> None:
         """Send a line to the host."""
@@ -88,7 +74,6 @@ class Relay:
     def wait(self, seconds: float, listener: socket.socket | None = None) -> bool:
         """Wait for output of the host, or for a task (True). Raises `Ended` if the host is silent for `seconds`."""
         while True:
-            os.kill(self.playbook, 0)
             ready = select.select([self.ssh.stdout, *filter(None, [listener])], [], [], POLL_SECONDS)[0]
             if self.ssh.stdout in ready:
                 if not (data := os.read(self.ssh.stdout.fileno(), 2**20)):
@@ -96,21 +81,56 @@ class Relay:
                 self.received += data
                 self.heard = time.monotonic()
                 return False
-            if time.monotonic() - self.heard > seconds or not self.place.exists():
+            if time.monotonic() - self.heard > seconds or not self.is_needed():
                 raise Ended
             if ready:
                 return True
 
+    def is_needed(self) -> bool:
+        """Return whether somebody still waits for the host."""
+        return True
+
     def close(self) -> None:
-        """Let no further task connect, and end the server."""
-        if self.ssh.stdin.closed:
-            return
-        self.place.unlink(missing_ok=True)
+        """End the server."""
         with contextlib.suppress(OSError):
             self.ssh.stdin.close()
         with contextlib.suppress(subprocess.TimeoutExpired):
             self.ssh.wait(1)
         self.ssh.kill()
+
+
+class Relay(Connection):
+    """A connection for the tasks of a playbook. `playbook`: its process. `place`: the path of the socket."""
+
+    def __init__(self, command: list[str], playbook: int, place: Path) -> None:
+        super().__init__(command)
+        self.playbook, self.place = playbook, place
+
+    def serve(self, listener: socket.socket) -> None:
+        """Pass requests and answers on, until a task sends an empty request. Raises `Ended`."""
+        while True:
+            if not self.wait(SILENCE_SECONDS, listener):
+                self.received.clear()
+                continue
+            with listener.accept()[0] as task:
+                task.sendall(b"\n")
+                request = task.makefile("rb").readline()
+                if not request.endswith(b"]\n"):
+                    self.close()
+                    return
+                self.send(request)
+                task.sendall(self.line(float("inf")))
+
+    def is_needed(self) -> bool:
+        """Return whether the socket exists. Raises `OSError` if the playbook has ended."""
+        os.kill(self.playbook, 0)
+        return self.place.exists()
+
+    def close(self) -> None:
+        """Let no further task connect, and end the server."""
+        if not self.ssh.stdin.closed:
+            self.place.unlink(missing_ok=True)
+            super().close()
 
 
 def archive(contents: Mapping[str, bytes]) -> bytes:

@@ -4,13 +4,26 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from ..component import Certificate, Component, Listener, Model, on
+from ..model.platform.grafana import repository_view
 from ..model.project_files import absolute
 
 
 def dashboards_view(model: Model) -> list[str]:
     """Return the files of the dashboards that the inventory adds."""
     return [absolute(model.platform.project_dir, path) for path in model.platform.dashboards]
+
+
+def grafana_repository_view(model: Model) -> dict[str, Any] | None:
+    """Return Grafana's package repository, if the inventory asks for it and has metrics."""
+    platform = model.platform
+    return (
+        repository_view(platform.grafana, platform.logs.store)
+        if platform.grafana and platform.observability
+        else None
+    )
 
 
 COMPONENT = Component(
@@ -24,5 +37,5 @@ COMPONENT = Component(
         for kind in ("admin", "secret_key")
     ],
     certificates=(Certificate("grafana", reload=("grafana-server.service",)),),
-    views={"dashboards": dashboards_view},
+    views={"dashboards": dashboards_view, "grafana_repository": grafana_repository_view},
 )

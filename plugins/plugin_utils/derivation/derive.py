@@ -204,6 +204,10 @@ def _views(model: Model, warnings: list[str]) -> dict[str, Any]:
             for component in components
             if not any(component.runs_on(host, model) for host in inventory.hosts.values())
         ],
+        "host_components": {
+            name: [component.name for component in components if component.runs_on(host, model)]
+            for name, host in inventory.hosts.items()
+        },
         "component_views": [key for component in components for key in component.views],
         "logs": logs_view(model),
         "metrics": metrics_view(model),

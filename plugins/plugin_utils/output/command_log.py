@@ -13,6 +13,7 @@ IDENTIFIER = "tandem"
 # Playbooks, and verbs of `service.yml`, that change nothing and show no data of users.
 READING = {
     *("api_clients", "backups", "config", "previews", "ps", "releases", "restore_plan", "status", "validate"),
+    "console",  # only describes the platform
 }
 # Variables of the playbooks whose values name things of the platform, moments or numbers.
 SHOWN = {

@@ -58,6 +58,21 @@ class Platform:
     has_alerts: bool = True
 
 
+def described(derived: Mapping[str, Any], always_firing: Sequence[str]) -> Platform:
+    """Return what a report needs of the result of the action `derive`."""
+    return Platform(
+        derived["name"],
+        {name: host["site"] for name, host in derived["hosts"].items()},
+        always_firing,
+        derived["guarantee"],
+        bool(derived["rabbitmq"]["nodes"]),
+        derived.get("network", {}),
+        {name: host["classes"] for name, host in derived["hosts"].items()},
+        has_outboxes=any(service["publishes"] for service in derived["services"].values()),
+        has_alerts="alertmanager" not in derived["idle_components"],
+    )
+
+
 def report(found: Mapping[str, Status], away: Mapping[str, str], platform: Platform, now: datetime) -> Report:
     """Return the report. `found` by host that answers, `away` the reasons of those that don't."""
     made = Report()

@@ -37,10 +37,8 @@
 - name: Deploy the dashboards
   tandem.platform.files:
     files: >-
-      {{ __grafana_dashboards | map('basename') | zip(__grafana_dashboards)
-         | tandem.platform.for_each({'path': __grafana_directory ~ '/dashboards/{0}', 'source': '{1}'})
-         + grafana_dashboards | map('basename') | zip(grafana_dashboards)
-         | tandem.platform.for_each({'path': __grafana_directory ~ '/dashboards/own-{0}', 'source': '{1}'}) }}
+      {{ query('tandem.platform.grafana_dashboards', *__grafana_files, loki=grafana_lokis | length > 0)
+         | tandem.platform.for_each({'path': __grafana_directory ~ '/dashboards/{0}', 'content': '{1}'}) }}
     directories:
       - path: "{{ __grafana_directory }}/dashboards"
         purge: "*.json"

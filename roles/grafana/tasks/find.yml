@@ -17,5 +17,5 @@
   ansible.builtin.debug:
     msg: >-
       Grafana is not installed on {{ inventory_hostname }}: no package repository has grafana {{ grafana_version }}. To install it,
-      add a repository to platform_apt_repositories, or set grafana_package_file. All other components are deployed.
+      set platform_grafana to true. `tandem console` shows the dashboards without it.
   when: not __grafana_available

@@ -9,6 +9,10 @@ __grafana_tls:
   key: /etc/tandem/tls/grafana/key.pem
 __grafana_wanted: "grafana{{ '' if grafana_package_file else '=' ~ grafana_version }}"
 __grafana_dashboards: "{{ query('ansible.builtin.fileglob', role_path ~ '/files/dashboards/*.json') | sort }}"
+# The name on the host and the file of each dashboard.
+__grafana_files: >-
+  {{ ((__grafana_dashboards | map('basename')) + (grafana_dashboards | map('basename') | map('regex_replace', '^', 'own-')))
+     | zip(__grafana_dashboards + grafana_dashboards) | map('list') }}
 
 # The data source of this site.
 __grafana_default: >-

@@ -33,6 +33,7 @@ SECTIONS = {
         "restore": "restore",
     },
     "Platform": {
+        "console": "console",
         **dict.fromkeys(("status", "validate", "config", "unlock", "remove-component"), "platform"),
         **dict.fromkeys(("doctor", "updates", "ssh", "hosts"), "hosts"),
         "grow": "grow",

@@ -243,6 +243,13 @@ def with_observability(file: Path, servers: Mapping[str, Server | None]) -> bool
     return choose_observability(dict(list(servers.items())[:2]), file)
 
 
+def observability_with(grafana: bool, observability: bool | None) -> bool | None:
+    """Return what the options say about metrics, logs and alerts. Raises `UsageError` if they contradict."""
+    if grafana and observability is False:
+        raise click.UsageError("--grafana needs the metrics that --no-observability leaves out.")
+    return grafana or observability
+
+
 @contextlib.contextmanager
 def in_project(folder: Path) -> Iterator[Path]:
     """Return the inventory for playbooks that connect. Without an ansible.cfg here, that of `folder` counts."""
@@ -330,6 +337,9 @@ def copy_example(name: str, folder: Path) -> str:
     help="Metrics, logs and alerts; default: if the hosts have 2 GiB of memory.",
 )
 @click.option(
+    "--grafana", is_flag=True, help="Also install Grafana, from its repository; includes --observability."
+)
+@click.option(
     "--app",
     "apps",
     multiple=True,
@@ -378,6 +388,7 @@ def new(
     hosts: str | None,
     datacenters: int | None,
     observability: bool | None,
+    grafana: bool,
     apps: tuple[str, ...],
     example: str | None,
     compose_files: tuple[Path, ...],
@@ -391,6 +402,7 @@ def new(
 
     It reads the application's project, writes the service catalog into FOLDER, validates it, and examines the servers.
     """
+    observability = observability_with(grafana, observability)
     apps += (copy_example(example, folder),) if example else ()
     compose = read_compose(compose_files, profiles, folder, hostname, bool(apps))
     applications = [] if compose else read_all(apps, folder, groups or None, hostname)
@@ -425,7 +437,7 @@ def new(
                 observability = with_observability(folder / PLATFORM, servers)
             places = address_variables(servers, private_network(servers, login))
             answers = Answers(
-                name, hosts.split(), datacenters, operators or "", chosen, observability, places
+                name, hosts.split(), datacenters, operators or "", chosen, observability, places, grafana
             )
             write_files(folder, answers)
         else:

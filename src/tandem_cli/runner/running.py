@@ -22,7 +22,13 @@ from tandem_cli.runner.syntax import PARSER_ERROR, errors, sources
 LOGS_KEPT = 50
 UNLOCK_SECONDS = 10
 # Playbooks and their verbs, which are also tags, with a part in `playbooks/reads`.
-READING = {("status", None), ("service", "ps"), ("service", "releases"), ("service", "logs")}
+READING = {
+    ("status", None),
+    ("console", None),
+    ("service", "ps"),
+    ("service", "releases"),
+    ("service", "logs"),
+}
 
 
 def arguments(options: dict[str, Any], variables: dict[str, Any]) -> list[str]:

@@ -35,6 +35,7 @@ ssh_args = -o ControlMaster=auto -o ControlPersist=600s
 NO_OBSERVABILITY = (
     "platform_observability: false  # metrics, logs and alerts need hosts with 2 GiB of memory\n"
 )
+GRAFANA = "platform_grafana: {}  # true installs Grafana from its repository; `tandem console` needs none\n"
 LARGER = "# Larger platforms have separate hosts for each group: docs/reference/inventory.md.\n"
 GROW = """\
 # To add a second datacenter, and a small host on a third site that only votes:  tandem grow --hosts "ADDRESS ADDRESS"
@@ -65,6 +66,7 @@ class Answers:
     user: str | None
     observability: bool
     addresses: Mapping[str, Host] = field(default_factory=dict)
+    grafana: bool = False
 
 
 OPERATORS = "# Operators may use SSH, Grafana and the log pages.\n"
@@ -153,8 +155,7 @@ platform_public_names: [{answers.name}]
     ]
     parts.append(f"{OPERATORS if answers.operators else ''}{ISOLATION}{firewall(answers.operators)}")
     parts += [KNOWN_NAMES, CONFIRM_CHANGES]
-    if not answers.observability:
-        parts.append(NO_OBSERVABILITY)
+    parts.append(GRAFANA.format(str(answers.grafana).lower()) if answers.observability else NO_OBSERVABILITY)
     if len(answers.hosts) == 1:
         parts.append(
             "platform_backups: {data_host: node1}  # keeps its backups available when the platform grows\n"

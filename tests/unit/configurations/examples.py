@@ -229,7 +229,12 @@ EXAMPLES = {
     "PrometheusSettings.flags": [{"query.max-samples": 1000000, "web.enable-lifecycle": True}],
     "PrometheusSettings.runbooks_url": ["https://example.org/runbooks"],
     "Allow.groups": lambda maker: [maker.random.choice(list(maker.topology.groups))],
-    "AptRepository.name": ["grafana", "own-packages"],
+    "AptRepository.name": ["tools", "own-packages"],
+    "Platform.grafana": [
+        True,
+        False,
+        {"url": "https://mirror.example.org/grafana", "fingerprint": "AB12" * 10},
+    ],
     "apt_repositories._uri": ["https://apt.example.org/debian"],
     "apt_repositories._suite": ["./", "stable"],
     "apt_repositories._component": ["main"],

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import promql_parser
 import pytest
+from ansible_collections.tandem.platform.plugins.plugin_utils.views.dashboards import for_grafana
 from grafana_foundation_sdk.cog.plugins import register_default_plugins
 from grafana_foundation_sdk.models.dashboard import Dashboard
 
@@ -87,7 +88,7 @@ def test_rendering_twice_gives_the_same():
 @every_board
 def test_the_sdk_reads_what_it_wrote(board):
     register_default_plugins()
-    once = text(board)
+    (once,) = for_grafana({"": text(board)}, has_loki=True).values()
     again = json.dumps(Dashboard.from_json(json.loads(once)), cls=JSONEncoder, sort_keys=True, indent=1)
     assert json.loads(again) == json.loads(once)
 
@@ -223,6 +224,14 @@ def test_every_logql_query_has_a_selector_that_matches_something(board):
             assert re.search(r'=~?(["`])(?!\1)(?!\.\*\1)', selector), expr
         assert balanced(expr), expr
         assert "$" not in expr, expr
+
+
+@every_board
+def test_every_query_for_loki_has_one_for_victorialogs_with_the_same_variables(board):
+    queries = [*(query for panel in board.panels() for query in panel.queries), *board.variables]
+    for query in (one for one in queries if one.source is Source.LOKI):
+        assert query.logsql and balanced(query.logsql), query
+        assert set(VARIABLE.findall(query.logsql)) == set(VARIABLE.findall(query.expr)) - BUILT_IN.keys()
 
 
 def balanced(expr):

@@ -6,6 +6,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from ansible_collections.tandem.platform.plugins.plugin_utils.views.dashboards import for_grafana
 
 from dashboards.__main__ import files
 
@@ -53,7 +54,7 @@ def checked(folder, dashboards):
 
 
 def test_every_dashboard_satisfies_grafanas_types_and_wrong_ones_do_not(compiler):
-    dashboards = [json.loads(content) for content in files().values()]
+    dashboards = [json.loads(content) for content in for_grafana(files(), has_loki=True).values()]
     assert checked(compiler, dashboards) == ""
     place, word, key = (json.loads(json.dumps(dashboards[0])) for _ in range(3))
     place["panels"][1]["gridPos"]["w"] = "wide"

@@ -1269,6 +1269,32 @@ SOURCE = {
 }
 
 
+variable("grafana_as_text", "platform_grafana", "'yes' is not known", "{loki: true}", platform_grafana="yes")
+variable(
+    "grafana_short_fingerprint",
+    "platform_grafana.fingerprint",
+    "'10458545' is not the fingerprint",
+    "40",
+    platform_grafana={"fingerprint": "10458545"},
+)
+variable(
+    "grafana_two_log_stores",
+    "platform_logs.store",
+    "is victorialogs",
+    "remove one",
+    platform_grafana={"loki": True},
+    platform_logs={"store": "victorialogs"},
+)
+variable(
+    "grafana_repository_twice",
+    "platform_apt_repositories[0]",
+    "that platform_grafana adds",
+    "remove this entry",
+    platform_grafana=True,
+    platform_apt_repositories=[SOURCE | {"uris": ["https://apt.grafana.com/"]}],
+)
+
+
 def source(case_name, key, what, fix, **keys):
     """Register a change of some keys of a sound package source."""
     where = f"platform_apt_repositories[0]{key}"

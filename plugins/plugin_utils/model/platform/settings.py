@@ -28,6 +28,7 @@ from .cdn import Cdn
 from .dns import Dns, VirtualIp
 from .firewall import Firewall
 from .gateway import Gateway
+from .grafana import GrafanaOrNot, check_grafana, with_log_store
 from .logs import Logs
 from .own_files import ErrorPages, check_dashboards, check_error_pages
 from .prometheus_settings import PrometheusSettings
@@ -365,10 +366,18 @@ class Platform(Strict):
         Field(
             default_factory=list,
             description="JSON files of the project with [additional "
-            "dashboards](../how-to/dashboards.md#your-own-dashboards) for Grafana.",
+            "dashboards](../how-to/dashboards.md#your-own-dashboards).",
             examples=["platform_dashboards: [dashboards/sales.json]"],
         ),
     ]
+    grafana: Annotated[
+        GrafanaOrNot,
+        Field(
+            description="`true` installs [Grafana](../how-to/dashboards.md#grafana) from its repository. Or a mapping: "
+            "[keys](#platform_grafana).",
+            json_schema_extra={"x-default": "`false`"},
+        ),
+    ] = None
     logs: Annotated[
         Logs,
         Field(default_factory=Logs, description="Where the hosts' [logs](../how-to/logs.md) are stored."),
@@ -406,7 +415,7 @@ class Platform(Strict):
 
 def read_platform(variables: Mapping[str, Any], files: ProjectFiles, report: Report) -> Platform | None:
     """Read the platform's variables (with the prefix, without per-host ones) and check them on their own."""
-    data = {key.removeprefix(PREFIX): value for key, value in variables.items()}
+    data = with_log_store({key.removeprefix(PREFIX): value for key, value in variables.items()})
     platform, problems = read(Platform, data, "platform", separator="_")
     report.problems += [problem for _, problem in problems]
     if platform is None:
@@ -421,6 +430,7 @@ def read_platform(variables: Mapping[str, Any], files: ProjectFiles, report: Rep
     check_backups(platform.backups, platform.project_dir, files, report)
     check_buckets(platform.buckets, platform.project_dir, files, report)
     check_apt_repositories(platform.apt_repositories, platform.project_dir, files, report)
+    check_grafana(platform.grafana, platform.logs.store, platform.apt_repositories, report)
     return platform
 
 

@@ -1,0 +1,10 @@
+---
+# Writes what `tandem console` needs into the file `file`: the platform, and how to reach each host. Changes nothing.
+- name: Validate the inventory and derive what every host needs
+  import_playbook: validate.yml
+
+- name: Find the hosts that do not answer
+  import_playbook: plays/reach.yml
+
+- name: Describe the platform for the console
+  import_playbook: reads/console.yml

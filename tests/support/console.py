@@ -1,0 +1,53 @@
+"""`tandem console` as a user starts it, and Chromium with its pages."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+import sys
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from pathlib import Path
+
+from playwright.sync_api import Page, sync_playwright
+
+from tests.support.playbook import INVENTORY, ROOT
+
+COMMAND = (str(Path(sys.executable).with_name("tandem")), "console", "--no-browser", "-i", INVENTORY)
+
+
+@contextmanager
+def console(command: Sequence[str] = COMMAND) -> Iterator[str]:
+    """Run the command, and yield the address that it prints. Raises AssertionError unless it ends without an error."""
+    with subprocess.Popen(
+        command, cwd=ROOT, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True
+    ) as process:
+        try:
+            addresses = (re.search(r"http://\S+", line) for line in process.stdout or ())
+            found = next(filter(None, addresses), None)
+            assert found, "the console has printed no address"
+            yield found[0]
+        finally:
+            process.terminate()
+    assert process.returncode == 0
+
+
+@contextmanager
+def chromium() -> Iterator[Page]:
+    """Yield a tab. Raises AssertionError if a script fails in it, or a request goes to another host."""
+    wrong: list[str] = []
+
+    def check(text: str, is_wrong: bool) -> None:
+        wrong.extend([text] * is_wrong)
+
+    with sync_playwright() as playwright:
+        browser = playwright.chromium.launch(executable_path="/usr/bin/chromium")
+        page = browser.new_page(viewport={"width": 1400, "height": 900})
+        page.on("pageerror", lambda error: check(f"{error.message} {error.stack}", True))
+        page.on("console", lambda message: check(message.text, "Content Security Policy" in message.text))
+        page.on(
+            "request", lambda request: check(request.url, not request.url.startswith("http://127.0.0.1:"))
+        )
+        yield page
+        browser.close()
+    assert wrong == []
