@@ -61,6 +61,7 @@ nav:
       - docs/how-to/replace-hosts.md
       - docs/how-to/system-updates.md
       - docs/how-to/packages.md
+      - docs/how-to/console.md
       - docs/how-to/troubleshooting.md
       - docs/how-to/alerts.md
       - docs/how-to/logs.md
