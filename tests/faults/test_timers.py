@@ -8,6 +8,7 @@ import time
 import pytest
 
 from tests.support.cluster import primary, psql, wait_settled
+from tests.support.hosts import site
 from tests.support.playbook import ROOT, playbook
 
 TICK_SECONDS = 20
@@ -106,9 +107,8 @@ def test_a_killed_holders_run_is_taken_over(lab, ticking):
 
 def test_a_site_that_returns_runs_nothing_again(lab, ticking):
     host = holder(lab)
-    site = host.split("-")[0]
     before = int(ask(lab, SUCCEEDED))
-    lab.cut(site)
+    lab.cut(site(host))
     wait(lab, SUCCEEDED, lambda count: int(count) >= before + 2, 300, "runs at the other site")
     lab.heal()
     wait_settled(lab)
