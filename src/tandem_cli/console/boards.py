@@ -130,7 +130,7 @@ def _panels(listed: Sequence[Json]) -> Iterator[Panel]:
         defaults = one.get("fieldConfig", {}).get("defaults", {})
         yield Panel(
             one.get("title") or "",
-            KINDS.get(one["type"], one["type"]),
+            KINDS.get(one["type"]) or str(one["type"]),
             [
                 Query(
                     target.get("expr", ""),
