@@ -11,6 +11,11 @@ ERRORS = "level:in(error, critical, alert, emerg)"
 OF_SERVICES = '({_NAMESPACE=~"$service"} or {_NAMESPACE="",SYSLOG_IDENTIFIER=~"$service"})'
 
 
+def at_edges(field: str) -> str:
+    """The entries of NGINX's access log in the chosen sites that have a field, with that field."""
+    return f'{{SYSLOG_IDENTIFIER="nginx",site=~"$site"}} | unpack_json fields ({field}) | filter {field}:*'
+
+
 def with_field(name: str) -> str:
     """The entries whose JSON has a field with the value of the variable of the same name; none while that is empty."""
     return f'"${name}" | unpack_json fields ({name}) | filter {name}:* {name}:="${name}"'

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dashboards import units
+from dashboards import logsql, units
 from dashboards.boards import names
 from dashboards.model import Board, Query, Row
 from dashboards.panels import DOWN, UP, at_least, at_most, lines, series, stacked, stat, states, table
@@ -97,6 +97,7 @@ USERS = Row(
             units.REQUESTS_PER_SECOND,
             lines(
                 f'sum by (status) (rate({NGINX} | json status="status" | status != "" | __error__="" [$__auto]))',
+                f"{logsql.at_edges('status')} | stats by (status) rate()",
                 "{{status}}",
             ),
         ),
@@ -108,6 +109,7 @@ USERS = Row(
                 lines(
                     f'quantile_over_time({share}, {NGINX} | json seconds="seconds" | seconds != ""'
                     ' | unwrap seconds | __error__="" [$__auto]) by (service)',
+                    f"{logsql.at_edges('seconds')} | stats quantile({share}, seconds)",
                     f"p{share * 100:.0f}",
                 )
                 for share in (0.5, 0.95, 0.99)
@@ -120,6 +122,7 @@ USERS = Row(
             units.REQUESTS_PER_SECOND,
             lines(
                 f'sum by (cache) (rate({NGINX} | json cache="cache" | cache != "" | __error__="" [$__auto]))',
+                f"{logsql.at_edges('cache')} | stats by (cache) rate()",
                 "{{cache}}",
             ),
         ),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dashboards import units
+from dashboards import logsql, units
 from dashboards.boards import names
 from dashboards.model import Board, Link, Query, Row
 from dashboards.panels import DOWN, UP, at_least, at_most, lines, series, stat, table
@@ -113,6 +113,7 @@ SIGNALS = Row(
                 lines(
                     f'quantile_over_time({share}, {{service="nginx",site=~"$site"}} | json seconds="seconds"'
                     ' | seconds != "" | unwrap seconds | __error__="" [$__auto]) by (site)',
+                    f"{logsql.at_edges('seconds')} | stats by (site) quantile({share}, seconds)",
                     f"p{share * 100:.0f} {{{{site}}}}",
                 )
                 for share in (0.5, 0.95, 0.99)

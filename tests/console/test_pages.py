@@ -52,7 +52,7 @@ def visit(page, address, path, ready):
 @pytest.mark.parametrize("board", BOARDS, ids=lambda board: board.uid)
 def test_every_panel_has_its_data(used, page, address, board):
     visit(page, address, f"boards/{board.uid}?from=now-15m", f"h1:text-is('{board.title}')")
-    assert page.locator(".notice, .missing.bad").all_inner_texts() == []
+    assert not (wrong := page.locator(".notice, .missing.bad").all_inner_texts()), wrong
     shown = page.locator(".panel h2 > span").all_inner_texts()
     expected = [one for one in board.panels() if not one.about_loki]
     assert len(shown) == sum(2 if one.repeat else 1 for one in expected)

@@ -169,7 +169,8 @@ def _values(result: Json, query: Query, span: Span) -> list[float | None]:
     """Return the present value, or one for each point of the range. A time without log entries has a rate of 0."""
     if "value" in result:
         return [_number(result["value"][1])]
-    values: list[float | None] = [0 if query.source == "loki" else None] * span.points
+    counts_entries = query.source == "loki" and re.search(r"\b(rate|count_over_time)\(", query.expr)
+    values: list[float | None] = [0 if counts_entries else None] * span.points
     for moment, value in result["values"]:
         # VictoriaLogs names the start of each interval.
         if 0 <= (place := math.ceil((moment - span.start) / span.step)) < span.points:
