@@ -17,7 +17,7 @@ from tandem_cli.console.queries import Span, filled, replaced
 from tandem_cli.console.stores import NoData, Reply, Request, Stores
 from tandem_cli.console.variables import Choice, choose, values_of
 
-MOST_SERIES = 60
+MOST_SERIES = 200
 MOST_REPEATS = 24
 Json = dict[str, Any]
 Choices = Mapping[str, Choice]
