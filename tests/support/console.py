@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import subprocess
 import sys
@@ -13,7 +14,13 @@ from playwright.sync_api import Page, sync_playwright
 
 from tests.support.playbook import INVENTORY, ROOT
 
-COMMAND = (str(Path(sys.executable).with_name("tandem")), "console", "--no-browser", "-i", INVENTORY)
+COMMAND = (
+    str(Path(sys.executable).with_name("tandem")),
+    "console",
+    "--no-browser",
+    "-i",
+    os.path.relpath(INVENTORY, ROOT),
+)
 
 
 @contextmanager

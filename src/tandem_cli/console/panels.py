@@ -156,7 +156,8 @@ def _results(data: Json) -> list[Json]:
         return [{"metric": {}, "value": data["result"]}]
     if data["resultType"] not in ("vector", "matrix"):
         raise NoData("the query has no numbers as its result")
-    return list(data["result"])
+    # In a fixed order, so that each series keeps its color.
+    return sorted(data["result"], key=lambda one: sorted(one["metric"].items()))
 
 
 def _name(legend: str, labels: Mapping[str, str]) -> str:

@@ -43,7 +43,7 @@ function valueAxis(panel, series) {
   const tickvals = Array.from({ length: Math.ceil(high / step) - first + 1 }, (_, count) => (first + count) * step);
   const ticktext = tickvals.map((value) => escaped(number(value, panel.unit)));
   const range = [tickvals[0] - step / 20, tickvals.at(-1) + step / 20];
-  return { tickvals, ticktext, range, fixedrange: true, zeroline: false, gridcolor: themed("line") };
+  return { tickvals, ticktext, range, fixedrange: true, ticklabelstandoff: 4, zeroline: false, gridcolor: themed("line") };
 }
 
 function layout(panel, series, span, marks) {
@@ -52,7 +52,7 @@ function layout(panel, series, span, marks) {
   const releases = marks.filter((one) => Date.parse(one.time) >= span.start * 1000 && Date.parse(one.time) <= span.end * 1000);
   const yaxis = valueAxis(panel, series);
   return {
-    margin: { l: 10 + 6.5 * Math.max(...yaxis.ticktext.map((text) => text.replace(/&#\d+;/g, "..").length)), r: 14, t: 14, b: 32 },
+    margin: { l: 14 + 6.5 * Math.max(...yaxis.ticktext.map((text) => text.replace(/&#\d+;/g, "..").length)), r: 14, t: 14, b: 32 },
     font: { color: themed("muted"), size: 11, family: "system-ui, sans-serif" },
     paper_bgcolor: "transparent",
     plot_bgcolor: "transparent",

@@ -30,7 +30,7 @@ export function logsPage({ platform, query, signal }) {
     follow(result, signal, () => 0, async () => {
       const found = await get("logs", query);
       const count = found.entries.length < LINES ? `${found.entries.length} entries` : `The newest ${LINES} entries`;
-      show(result, notices(found.notices), h("p.muted", `${count}, in UTC `, found.query && h("code", found.query)), entryList(found.entries));
+      show(result, notices(found.notices), h("p.muted", `${count}, in UTC. `, found.query && ["Query: ", h("code", found.query)]), entryList(found.entries));
     });
   const submit = (event) => {
     event.preventDefault();

@@ -7,7 +7,7 @@ function host(one) {
     chip(note.startsWith("primary") ? `${state}.primary` : state, title, note && h("b", note)),
   );
   return h(
-    `div.host.${one.state}`,
+    `div.host.${one.state}.${one.components.some((part) => part.state === "bad") ? "warn" : ""}`,
     { "data-host": one.name },
     h("h3", one.name, h("span.muted", one.address), h("span.told", told)),
     one.reason && h("p", prose(one.reason)),

@@ -10,8 +10,11 @@ const LINES = 200;
 // After a longer pause, the last lines are read again instead of all that are new.
 const RESUME_SECONDS = 30;
 
-const stateChip = ({ state, running, timer }) =>
-  chip(state === "active" && (running || timer) ? "ok" : state === "failed" ? "bad" : "warn", state);
+function stateChip({ state, running, timer, note }) {
+  const outcome = timer && note.match(/last \S+ (\w+)/)?.[1];
+  if (outcome && outcome !== "succeeded") return chip("warn", `last run: ${outcome}`);
+  return chip(state === "active" && (running || timer) ? "ok" : state === "failed" ? "bad" : "warn", state);
+}
 
 function tables(name, { instances, releases, unreachable }) {
   const none = unreachable.length ? "Not known" : "None";
