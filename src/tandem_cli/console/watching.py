@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 
 from tandem_cli.console.hosts import Host, HostError
 
-PAUSE_SECONDS = 8.0
+PAUSE_SECONDS = 10.0  # each status takes a host about a second of processor time
 STALE_SECONDS = 40.0
 IDLE_SECONDS = 30.0
 TICK_SECONDS = 0.2
