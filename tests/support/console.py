@@ -9,6 +9,7 @@ import sys
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
+from typing import Any
 
 from playwright.sync_api import Page, sync_playwright
 
@@ -26,17 +27,23 @@ COMMAND = (
 @contextmanager
 def console(command: Sequence[str] = COMMAND) -> Iterator[str]:
     """Run the command, and yield the address that it prints. Raises AssertionError unless it ends without an error."""
-    with subprocess.Popen(
-        command, cwd=ROOT, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True
-    ) as process:
+    pipes: dict[str, Any] = {
+        "stdin": subprocess.DEVNULL,
+        "stdout": subprocess.PIPE,
+        "stderr": subprocess.STDOUT,
+    }
+    with subprocess.Popen(command, cwd=ROOT, text=True, **pipes) as process:
         try:
-            addresses = (re.search(r"http://\S+", line) for line in process.stdout or ())
-            found = next(filter(None, addresses), None)
-            assert found, "the console has printed no address"
-            yield found[0]
+            shown = ""
+            while not (found := re.search(r"console of .*: (http\S+)", shown)):
+                line = process.stdout.readline() if process.stdout else ""
+                assert line, f"the console has printed no address: {shown}"
+                shown += line
+            yield found[1]
         finally:
             process.terminate()
-    assert process.returncode == 0
+            later = process.communicate()[0]
+    assert process.returncode == 0 and "Traceback" not in later, later
 
 
 @contextmanager

@@ -24,7 +24,7 @@ function trace(panel, x, { name, values }, index) {
     y: values,
     mode: isolated.includes(true) ? "lines+markers" : "lines",
     marker: { size: 4 },
-    line: { color: colorOf(index), width: 1.5 },
+    line: { color: colorOf(index), width: panel.stacked ? 0 : 1.5 },
     stackgroup: panel.stacked ? "all" : undefined,
     hovertext: values.map((value) => escaped(`${name}: ${number(value, panel.unit)}`)),
     hovertemplate: "%{hovertext}<extra></extra>",
