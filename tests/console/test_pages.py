@@ -9,8 +9,9 @@ import pytest
 from playwright.sync_api import expect
 
 from dashboards.boards import BOARDS
-from tests.support.cluster import primary, standby, wait_settled
-from tests.support.hosts import APP_HOSTS
+from tests.support.cluster import primary, wait_settled
+from tests.support.faults import switch_over
+from tests.support.hosts import APP_HOSTS, of
 from tests.support.load import Load
 from tests.support.shop import PASSWORD, visitor
 
@@ -169,12 +170,15 @@ def test_each_page_fits_wide_and_narrow_windows(used, page, address, logs, path,
         page.screenshot(path=logs / f"{path.partition('/')[0]}-{look}-{scheme}.png")
 
 
-def test_the_open_page_follows_a_failover_and_uses_the_other_datacenter(used, lab, page, address, logs):
-    lost, other = primary(lab), standby(lab)
+def test_the_open_page_follows_a_failover_and_uses_the_other_datacenter(lab, page, address, logs):
+    lost, other = of("obs")  # the console asks the first one
+    wait_settled(lab, timeout=300)
+    if primary(lab) != lost:
+        switch_over(lab, other, lost)
     visit(page, address, "overview", f"[data-host={lost}] .chip.primary")
     started = time.monotonic()
     lab.kill(lost)
-    expect(page.locator(f"[data-host={lost}]")).to_contain_text("does not answer")
+    expect(page.locator(f"[data-host={lost}] .told")).to_have_text("does not answer")
     print(f"\nthe page shows the lost host after {time.monotonic() - started:.1f} s")
     assert page.locator(f"[data-host={lost}] .ok").count() == 0
     expect(page.locator("#verdict")).to_have_class("chip bad")
@@ -184,10 +188,10 @@ def test_the_open_page_follows_a_failover_and_uses_the_other_datacenter(used, la
     page.screenshot(path=logs / "failover.png")
     page.locator(".alerts a").first.click()
     expect(page.locator("article")).to_contain_text("What to do")
-    visit(page, address, "boards/tandem-weather?from=now-30m", ".legend")
-    expect(panel(page, "Cache hits by city")).to_contain_text(used[1])
-    if lost == APP_HOSTS[0]:
-        expect(page.locator(".notice")).to_contain_text(f"This data is from {other}")
+    visit(page, address, "boards/tandem-edge?from=now-15m", ".legend")
+    expect(panel(page, "Answers")).to_contain_text("200")
+    expect(page.locator(".notice")).to_have_count(2)  # of Prometheus, and of VictoriaLogs
+    expect(page.locator(".notice").last).to_contain_text(f"This data is from {other}")
     lab.boot(lost)
     wait_settled(lab, timeout=300)
     visit(page, address, "overview", f"[data-host={lost}].ok")
