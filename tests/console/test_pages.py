@@ -189,7 +189,7 @@ def test_the_open_page_follows_a_failover_and_uses_the_other_datacenter(lab, pag
     page.locator(".alerts a").first.click()
     expect(page.locator("article")).to_contain_text("What to do")
     visit(page, address, "boards/tandem-edge?from=now-15m", ".legend")
-    expect(panel(page, "Answers")).to_contain_text("200")
+    expect(panel(page, "Answers").first).to_contain_text("200")
     expect(page.locator(".notice")).to_have_count(2)  # of Prometheus, and of VictoriaLogs
     expect(page.locator(".notice").last).to_contain_text(f"This data is from {other}")
     lab.boot(lost)
