@@ -7,12 +7,12 @@
 
 from __future__ import annotations
 
-from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
+from ..plugin_utils.controller.ansible_internals import read_decrypted
 from ..plugin_utils.views.dashboards import for_grafana
 
 DOCUMENTATION = r"""
@@ -52,13 +52,11 @@ class LookupModule(LookupBase):
     def run(self, terms: list[Any], variables: dict[str, Any] | None = None, **kwargs: Any) -> list[Any]:
         """Return names and contents."""
         self.set_options(var_options=variables, direct=kwargs)
+        paths = {
+            name: self.find_file_in_search_path(variables, "files", path) or path for name, path in terms
+        }
         try:
-            texts = {
-                name: Path(self.find_file_in_search_path(variables, "files", path) or path)
-                .read_bytes()
-                .decode()
-                for name, path in terms
-            }
+            texts = {name: read_decrypted(self._loader, path).decode() for name, path in paths.items()}
             return [list(item) for item in for_grafana(texts, self.get_option("loki")).items()]
-        except (OSError, ValueError) as error:
+        except ValueError as error:
             raise AnsibleError(f"A dashboard can't be read: {error}") from None

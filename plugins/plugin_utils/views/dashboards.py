@@ -13,12 +13,14 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
+# Other files are not even read.
+MARKED = re.compile(r'"logsql"|"needs": *"loki"|"/d/tandem-')
 Json = dict[str, Any]
 
 
 def for_grafana(texts: Mapping[str, str], has_loki: bool) -> dict[str, str]:
     """Return the files of dashboards by their names. Those of which no panel is left are left out."""
-    given = {name: json.loads(text) for name, text in texts.items()}
+    given = {name: json.loads(text) for name, text in texts.items() if MARKED.search(text)}
     boards = {name: board if has_loki else _without_loki(board) for name, board in given.items()}
     gone = {
         name: given[name].get("uid")
@@ -26,10 +28,9 @@ def for_grafana(texts: Mapping[str, str], has_loki: bool) -> dict[str, str]:
         if one != given[name] and not one["panels"]
     }
     left = {name: _cleaned(board, set(gone.values())) for name, board in boards.items() if name not in gone}
-    return {
-        name: texts[name] if board == given[name] else json.dumps(board, sort_keys=True, indent=1) + "\n"
-        for name, board in left.items()
-    }
+    changed = {name: board for name, board in left.items() if board != given[name]}
+    written = {name: json.dumps(board, sort_keys=True, indent=1) + "\n" for name, board in changed.items()}
+    return {name: written.get(name, text) for name, text in texts.items() if name not in gone}
 
 
 def _needs_loki(panel: Json) -> bool:

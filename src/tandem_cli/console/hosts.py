@@ -23,7 +23,7 @@ SSH_OPTIONS = ("-S", "none", "-oServerAliveInterval=2", "-oServerAliveCountMax=3
 AT_ONCE = 3
 CALL_SECONDS = 40
 # Further attempts could lock the account.
-REFUSED = re.compile(r"Permission denied \(|sudo.*password")
+REFUSED = re.compile(r"Permission denied \(|sudo: .*password")
 
 
 class HostError(Exception):

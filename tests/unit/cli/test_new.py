@@ -105,6 +105,7 @@ def test_two_datacenters_need_three_hosts(shop, tmp_path):
         ({}, [], "less than 2 GiB, write  platform_observability: false  into", True),
         ({"192.0.2.1": 4000, "192.0.2.2": 965}, [], "192.0.2.2 has 965 MiB", False),
         ({"192.0.2.1": 965}, ["--observability"], "", True),
+        ({"192.0.2.1": 965}, ["--grafana"], "", True),
         ({"192.0.2.1": 4000}, ["--no-observability"], "", False),
     ],
 )
@@ -123,6 +124,7 @@ def test_memory_decides_about_metrics_and_logs(
     assert Playbook.command[4] == f"tandem.platform.{'doctor' if memory else 'validate'}"
     written = yaml.safe_load((tmp_path / "shop" / PLATFORM).read_text())
     assert written.get("platform_observability", True) == observability
+    assert written.get("platform_grafana") == ("--grafana" in options if observability else None)
     assert "Kept" not in shop(*words).output
 
 

@@ -39,7 +39,7 @@ def test_dashboards_of_users_stay_as_they_are():
     own = {"type": "logs", "datasource": {"type": "loki", "uid": "mine"}, "targets": [{"expr": "{a=`b`}"}]}
     texts = {
         "a": json.dumps({"title": "A", "panels": [{"type": "row"}, own]}) + "\r\n",
-        "b": '{"title": "B"}',
+        "b": "no JSON",
     }
     assert for_grafana(texts, has_loki=False) == texts
 
