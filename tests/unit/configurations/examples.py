@@ -94,7 +94,7 @@ def email(maker):
 def repositories(maker):
     """A suite that is a folder has no components, others need some."""
     found = []
-    for name, suites in (("grafana", ["stable"]), ("own-packages", ["./"])):
+    for name, suites in (("tools", ["stable"]), ("own-packages", ["./"])):
         repository = maker.model(AptRepository) | {"name": name, "suites": suites}
         repository.pop("components", None)
         found.append(repository | ({"components": ["main"]} if suites == ["stable"] else {}))
@@ -230,11 +230,8 @@ EXAMPLES = {
     "PrometheusSettings.runbooks_url": ["https://example.org/runbooks"],
     "Allow.groups": lambda maker: [maker.random.choice(list(maker.topology.groups))],
     "AptRepository.name": ["tools", "own-packages"],
-    "Platform.grafana": [
-        True,
-        False,
-        {"url": "https://mirror.example.org/grafana", "fingerprint": "AB12" * 10},
-    ],
+    "Grafana.url": ["https://mirror.example.org/grafana"],
+    "grafana._fingerprint": ["AB12" * 10],
     "apt_repositories._uri": ["https://apt.example.org/debian"],
     "apt_repositories._suite": ["./", "stable"],
     "apt_repositories._component": ["main"],

@@ -42,6 +42,7 @@ from tests.unit.configurations.secrets import issue_certificates, make_releases,
 
 ROOT = Path(__file__).resolve().parents[3]
 
+REPOSITORY_KEY = "ansible_collections.tandem.platform.plugins.lookup.repository_key"
 INCLUDES = ("ansible.builtin.include_role", "ansible.builtin.include_tasks")
 # Results of modules that decide what is placed later.
 RESULTS = {
@@ -171,6 +172,7 @@ class Controller:
         with (
             mock.patch.object(ActionBase, "_execute_module", execute_module),
             mock.patch.object(Display, "warning", lambda _, text, *__, **___: warnings.append(text)),
+            mock.patch(f"{REPOSITORY_KEY}.fetch", return_value=("a key that is not downloaded\n", "")),
         ):
             rollout = Run(self, inventory).result()
         rollout.problems += [text for text in warnings if "because a value is null" in text]

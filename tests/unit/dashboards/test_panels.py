@@ -120,7 +120,9 @@ def test_every_query_of_a_panel_counts():
 def test_all_queries_to_prometheus_are_asked():
     asked = []
     answers = list(ask_all(BOARDS, lambda expr: asked.append(expr) or [Series({}, 1)]))
-    queries = [query for board in BOARDS for one in board.panels() for query in one.queries]
+    queries = [
+        query for board in BOARDS for one in board.panels() if not one.about_loki for query in one.queries
+    ]
     assert len(answers) == len([query for query in queries if query.source is Source.PROMETHEUS])
 
 

@@ -30,6 +30,7 @@ def test_all_views_of_all_hosts(case):
             "cdn_purge",
             "maintenance",
             "dashboards",
+            "grafana_repository",
             "writable_volumes",
             "apps",
             "smoke",

@@ -70,7 +70,9 @@ class Host:
         self.save()
 
     def save(self):
-        (self.state / "units.json").write_text(json.dumps(self.units))
+        # In one step: `systemctl` can be reading it.
+        (self.state / "units.new").write_text(json.dumps(self.units))
+        (self.state / "units.new").replace(self.state / "units.json")
 
     def run(self, unit, revision, pid, **values):
         """Have an instance run."""
