@@ -314,7 +314,8 @@ class Run:
         return {"changed": False}
 
     def on_set_fact(self, task, host, variables, engine):
-        self.variables.set_nonpersistent_facts(host.name, dict(task.args))
+        for name in variables["ansible_play_hosts"] if task.run_once else [host.name]:
+            self.variables.set_nonpersistent_facts(name, dict(task.args))
         return {"changed": False}
 
     def on_validate_argument_spec(self, task, host, variables, engine):
