@@ -63,7 +63,18 @@ def select(content: bytes, fingerprint: str) -> str:
         raise WrongKey("it is not a public key in text form") from None
     if fingerprint not in keys:
         raise WrongKey(f"its fingerprint is {', '.join(filter(None, keys)) or 'missing'}, not {fingerprint}")
-    return "\n".join([BEGIN, "", *textwrap.wrap(base64.b64encode(keys[fingerprint]).decode(), 64), END, ""])
+    return _encoded(keys[fingerprint])
+
+
+def _encoded(data: bytes) -> str:
+    """Return a block with its checksum, without which GnuPG fails for some lengths."""
+    checksum = 0xB704CE
+    for byte in data:
+        checksum ^= byte << 16
+        for _ in range(8):
+            checksum = checksum << 1 ^ (0x1864CFB if checksum & 0x800000 else 0)
+    text, last = (base64.b64encode(part).decode() for part in (data, checksum.to_bytes(3)))
+    return "\n".join([BEGIN, "", *textwrap.wrap(text, 64), f"={last}", END, ""])
 
 
 def _decoded(content: bytes) -> bytes:

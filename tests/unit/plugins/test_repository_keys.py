@@ -32,6 +32,13 @@ def test_other_keys_in_the_file_are_left_out(keys, line_end):
             assert key == select(each[name].encode(), name) == select(key.encode(), name)
 
 
+@pytest.mark.parametrize("name", ["a", "ab", "abc"])
+def test_gnupg_reads_keys_of_each_length(name):
+    with pgp.keyring() as ring:
+        found = ring.generate(name)
+        assert pgp.fingerprints(select(ring.gpg("--armor", "--export").encode(), found)) == [found]
+
+
 def test_another_key_is_refused_with_its_fingerprint(keys):
     (first, text), (second, _) = keys[0].items()
     with pytest.raises(WrongKey, match=f"its fingerprint is {first}, not {second}"):
