@@ -6,7 +6,7 @@ import os
 import re
 import subprocess
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
@@ -25,14 +25,14 @@ COMMAND = (
 
 
 @contextmanager
-def console(command: Sequence[str] = COMMAND) -> Iterator[str]:
+def console() -> Iterator[str]:
     """Run the command, and yield the address that it prints. Raises AssertionError unless it ends without an error."""
     pipes: dict[str, Any] = {
         "stdin": subprocess.DEVNULL,
         "stdout": subprocess.PIPE,
         "stderr": subprocess.STDOUT,
     }
-    with subprocess.Popen(command, cwd=ROOT, text=True, **pipes) as process:
+    with subprocess.Popen(COMMAND, cwd=ROOT, text=True, **pipes) as process:
         try:
             shown = ""
             while not (found := re.search(r"console of .*: (http\S+)", shown)):

@@ -15,9 +15,9 @@ import textwrap
 from collections.abc import Iterator
 from pathlib import Path
 
+from ..model.platform.apt_repositories import KEY_BEGINS, KEY_ENDS
 from .download import DownloadError, download
 
-BEGIN, END = "-----BEGIN PGP PUBLIC KEY BLOCK-----", "-----END PGP PUBLIC KEY BLOCK-----"
 PUBLIC_KEY = 6
 # Signature, public key, user id, subkey, user attribute. No other packet belongs to a public key.
 TAGS = {2, PUBLIC_KEY, 13, 14, 17}
@@ -74,12 +74,12 @@ def _encoded(data: bytes) -> str:
         for _ in range(8):
             checksum = checksum << 1 ^ (0x1864CFB if checksum & 0x800000 else 0)
     text, last = (base64.b64encode(part).decode() for part in (data, checksum.to_bytes(3)))
-    return "\n".join([BEGIN, "", *textwrap.wrap(text, 64), f"={last}", END, ""])
+    return "\n".join([KEY_BEGINS, "", *textwrap.wrap(text, 64), f"={last}", KEY_ENDS, ""])
 
 
 def _decoded(content: bytes) -> bytes:
     """Return the data of all blocks, without their headers and checksums. Raises `ValueError`."""
-    blocks = [part.partition(END)[0] for part in content[:LARGEST_BYTES].decode().split(BEGIN)[1:]]
+    blocks = [part.partition(KEY_ENDS)[0] for part in content[:LARGEST_BYTES].decode().split(KEY_BEGINS)[1:]]
     if not blocks:
         raise ValueError
     lines = [re.findall(r"(?m)^[A-Za-z0-9+/]+=*(?=\s*$)", block) for block in blocks]

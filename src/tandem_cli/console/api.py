@@ -62,7 +62,7 @@ def platform() -> Json:
     console = _console()
     return {
         "name": console.platform["name"],
-        "hosts": [name for name in console.platform["hosts"] if name in console.watcher.hosts],
+        "hosts": list(console.watcher.hosts),
         "services": services.catalog(console.platform, console.watcher),
         "boards": [{"uid": uid, "title": board.title} for uid, board in console.boards.items()],
         "has_metrics": bool(console.platform["stores"]["prometheus"]),

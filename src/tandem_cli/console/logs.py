@@ -94,14 +94,13 @@ def from_journals(
     watcher: Watcher, hosts: Sequence[str], names: Sequence[str], after: Mapping[str, str], **filters: str
 ) -> Json:
     """Return the last entries of services, or those since the position in `after` of each host, and new positions."""
+    running = watcher.running(names)
 
     def read(host: Host) -> Json:
-        here = ",".join(name for name in host.services if name in names)
+        here = ",".join(running[host.name])
         return host.run("service_logs", name=here, lines=LINES, after=after.get(host.name, ""), **filters)
 
-    results, notices = watcher.on_each(
-        [one for one in hosts if set(watcher.hosts[one].services) & set(names)], read
-    )
+    results, notices = watcher.on_each([one for one in hosts if one in running], read)
     found = [
         _entry(one["time"], host, one["service"], "", one["message"])
         for host, result in results.items()

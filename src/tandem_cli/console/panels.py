@@ -28,11 +28,10 @@ def board_data(board: Board, given: Mapping[str, Sequence[str]], span: Span, sto
     choices = choose(board.variables, given, span, stores)
     planned: list[tuple[Json, Panel, Choices, list[Request]]] = []
     for panel, own in _repeated(_working(board.panels, stores.log_store), choices):
-        shown, requests = _described(panel, own), []
+        shown, values, requests = _described(panel, own), values_of(own, span), []
         try:
             requests = [
-                _request(query, panel.kind, values_of(own, span), span, stores.log_store)
-                for query in panel.queries
+                _request(query, panel.kind, values, span, stores.log_store) for query in panel.queries
             ]
         except NoData as error:
             shown["error"] = str(error)

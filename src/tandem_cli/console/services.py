@@ -41,6 +41,8 @@ REQUESTS = Board(
         ),
     ],
 )
+# By the first of these keys that an entry has.
+KINDS = {"static": "static site", "schedule": "timer", "port": "web"}
 Json = dict[str, Any]
 
 
@@ -50,14 +52,8 @@ def catalog(platform: Mapping[str, Any], watcher: Watcher) -> list[Json]:
         {
             "name": name,
             "owner": entry["part_of"] or name,
-            "kind": "static site"
-            if entry["static"]
-            else "timer"
-            if entry["schedule"]
-            else "web"
-            if entry["port"]
-            else "worker",
-            "hosts": [host.name for host in watcher.hosts.values() if name in host.services],
+            "kind": next((kind for key, kind in KINDS.items() if entry[key]), "worker"),
+            "hosts": list(watcher.running([name])),
         }
         for name, entry in sorted(platform["services"].items())
     ]
@@ -70,13 +66,9 @@ def family(platform: Mapping[str, Any], name: str) -> list[str]:
 
 def state(platform: Mapping[str, Any], name: str, watcher: Watcher) -> Json:
     """Return what `tandem ps` and `tandem releases` know of a service and its parts, and notices."""
-    names = family(platform, name)
-    hosts = [host.name for host in watcher.hosts.values() if set(host.services) & set(names)]
+    hosts = watcher.running(family(platform, name))
     results, notices = watcher.on_each(
-        hosts,
-        lambda host: host.run(
-            "service_status", names=[one for one in host.services if one in names], releases=True
-        ),
+        list(hosts), lambda host: host.run("service_status", names=hosts[host.name], releases=True)
     )
     found = {
         "hosts": results,

@@ -67,7 +67,7 @@ class Stores:
     def _ask(self, store: str, requests: Sequence[Request]) -> list[Reply]:
         queries = [{"path": one.path, "parameters": one.parameters} for one in requests]
         seen, lost = self._watcher.seen(), []
-        for place in (one for one in self._platform["stores"].get(store, ()) if one["host"] in seen):
+        for place in (one for one in self._platform["stores"][store] if one["host"] in seen):
             name = place["host"]
             where = f"{name} ({self._platform['hosts'][name]['site']})"
             try:
@@ -87,7 +87,7 @@ class Stores:
             " ".join(lost)
             or "This platform has no metrics and no log store: `platform_observability` is false."
         )
-        return [Reply(0, f"no {TITLES.get(store, 'log store')} answers")] * len(requests)
+        return [Reply(0, f"no {TITLES[store]} answers")] * len(requests)
 
     def _say(self, notice: str) -> None:
         if notice not in self.notices:

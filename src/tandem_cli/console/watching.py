@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import threading
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from typing import Any, TypeVar
@@ -50,6 +50,11 @@ class Watcher:
             else one
             for name, one in self._seen.items()
         }
+
+    def running(self, services: Collection[str]) -> dict[str, list[str]]:
+        """Return the hosts that have some of these services, each with those that it has."""
+        found = {name: [one for one in host.services if one in services] for name, host in self.hosts.items()}
+        return {name: here for name, here in found.items() if here}
 
     def on_each(
         self, names: list[str], work: Callable[[Host], Result]
