@@ -40,6 +40,8 @@ FOREIGN = (
     "XDG_",
 )
 """Beginnings of the variables that a new user does not have."""
+HUNG_SECONDS = 1800
+"""A command is stopped after this time, so that the test fails with its output."""
 LOG = re.compile(r"^Log: (.+)$", re.MULTILINE)
 LOG_PREFIX = re.compile(r"^\S+ \S+ p=\d+ u=\S+ n=\S+ \w+\| ?", re.MULTILINE)
 SSH_PROGRAM = """#!/bin/sh
@@ -178,7 +180,7 @@ class Controller:
         # Connections that Ansible keeps open would hold a pipe.
         with tempfile.TemporaryFile("w+") as output:
             code = subprocess.run(
-                command,
+                ["timeout", "--verbose", str(HUNG_SECONDS), *command],
                 cwd=self.folder,
                 env=self.environment,
                 input=input or "",

@@ -8,7 +8,8 @@ The first node that registers becomes the primary, so that must be the one that 
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Sequence
+import time
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from . import cluster, host
@@ -18,6 +19,7 @@ PG_AUTOCTL = "/usr/bin/pg_autoctl"
 RECOVERY_SQL = "select pg_is_in_recovery()"
 DISABLED = "PG_AUTOCTL_MONITOR_DISABLED"
 STREAMING_S = 30
+REPORT_S = 5  # a keeper reports every second
 SENDER_SQL = "select sender_host from pg_stat_wal_receiver where status = 'streaming'"
 REMOVE_SQL = "select pgautofailover.remove_node(%s, %s, true)"
 
@@ -54,6 +56,27 @@ def commands(here: Here, in_recovery: bool, monitor_uri: str) -> list[list[str]]
     return [[PG_AUTOCTL, *words, "--pgdata", here.data_directory] for words in steps]
 
 
+def wait_for_report(here: Here, environment: Mapping[str, str], timeout_s: float) -> None:
+    """Wait until the keeper reports to the monitor, and reload it while it does not. Raises HostError.
+
+    A keeper forgets a SIGHUP that arrives while it handles the one before: it would stay without a monitor, and a new
+    standby would wait for it without end.
+    """
+    started = time.monotonic()
+
+    def has_reported() -> bool | None:
+        waited = time.monotonic() - started
+        return any(node.name == here.name and node.age < waited for node in here.nodes()) or None
+
+    while not host.wait_for(has_reported, REPORT_S):
+        if time.monotonic() - started > timeout_s:
+            raise host.HostError(
+                f"The keeper of {here.name} does not report to the monitor. Next: read `journalctl -u {here.unit}` "
+                "there, and run this again"
+            )
+        host.run([PG_AUTOCTL, "reload", "--pgdata", here.data_directory], environment)
+
+
 def register(here: Here, primary: bool, monitor_uri: str, timeout_s: float, predict: bool) -> bool:
     """Register this node, if the monitor does not know it; return whether that was (or would be) a change.
 
@@ -62,8 +85,13 @@ def register(here: Here, primary: bool, monitor_uri: str, timeout_s: float, pred
     known = here.nodes()
     nodes = [node for node in known if node.name != here.name]
     unfinished = [node for node in known if node.name == here.name]  # an interrupted run registered it
+    environment = host.environment(here.tls, f"/run/{here.unit}") | {"PG_AUTOCTL_DEBUG": "1"}
     if unfinished and not has_left(here):
-        return False
+        # A stopped node does not report either; a later task starts it.
+        silent = unfinished[0].health == 1 and unfinished[0].age > REPORT_S
+        if silent and not predict:
+            wait_for_report(here, environment, timeout_s)
+        return silent
     in_recovery = bool(here.ask(RECOVERY_SQL)[0][0])
     if primary and in_recovery:
         return False
@@ -79,7 +107,6 @@ def register(here: Here, primary: bool, monitor_uri: str, timeout_s: float, pred
         return True
     for node in unfinished:
         here.ask_monitor(REMOVE_SQL, (node.host, node.port))
-    environment = host.environment(here.tls, f"/run/{here.unit}") | {"PG_AUTOCTL_DEBUG": "1"}
     *prepare, enable = commands(here, in_recovery, monitor_uri)
     for command in prepare:
         with contextlib.suppress(
@@ -87,4 +114,5 @@ def register(here: Here, primary: bool, monitor_uri: str, timeout_s: float, pred
         ):  # done by an interrupted run; the last command fails otherwise
             host.run(command, environment)
     host.run(enable, environment, timeout_s)
+    wait_for_report(here, environment, timeout_s)
     return True

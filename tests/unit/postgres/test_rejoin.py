@@ -28,26 +28,36 @@ class Node(Here):
 
 
 @pytest.fixture
-def spb(monkeypatch: Any, tmp_path: Any) -> Any:
-    """Return a function that registers the node; it returns the commands that were run."""
+def spb(monkeypatch: Any, tmp_path: Any, node: Any) -> Any:
+    """Return a function that registers the node; it returns the commands that were run.
+
+    The keeper begins to report after the command `heard`.
+    """
     monkeypatch.setattr(host, "HOME", tmp_path)
     monkeypatch.setattr(rejoin, "STREAMING_S", 0)
     config = tmp_path / ".config/pg_autoctl/data/pg_autoctl.cfg"
     config.parent.mkdir(parents=True)
     config.write_text("monitor = postgres://...")
     done: list[str] = []
-    monkeypatch.setattr(host, "run", lambda command, *_: done.append(" ".join(command[1:-2])))
+    monkeypatch.setattr(rejoin, "REPORT_S", 0.01)
     tls = {"ca": "ca", "certificate": "certificate", "key": "key"}
     here = Node("spb", 5432, "/data", "tandem-postgres", tls, "10.0.0.3", 5431, ["msk", "spb"], [])
 
+    def run(command: list[str], *_: Any) -> None:
+        done.append(" ".join(command[1:-2]))
+        if done[-1] == here.said["heard"]:
+            here.said["nodes"] = [node("spb", "single", age=0)]
+
+    monkeypatch.setattr(host, "run", run)
+
     def register(recovery: bool, primary: bool = False, left: bool = False, **said: Any) -> list[str]:
-        object.__setattr__(here, "said", {"nodes": [], "problems": [], **said})
+        object.__setattr__(here, "said", {"nodes": [], "problems": [], "heard": "enable monitor URI", **said})
         here.said[rejoin.RECOVERY_SQL] = [(recovery,)]
         here.said[rejoin.SENDER_SQL] = said.get("sender", [])
         if left:
             config.write_text(f"monitor = {rejoin.DISABLED}")
         done.clear()
-        assert rejoin.register(here, primary, "URI", 10, predict=False) == bool(done)
+        assert rejoin.register(here, primary, "URI", 0.5, predict=False) == bool(done)
         return done
 
     return register
@@ -65,7 +75,7 @@ def test_the_primary_is_registered_first_and_alone(spb: Any, node: Any) -> None:
 def test_the_standby_follows_its_primary(spb: Any, node: Any) -> None:
     msk = node("msk", "single")
     assert spb(True, nodes=[msk], sender=[(msk.host,)]) == ["disable monitor --force", "enable monitor URI"]
-    assert spb(True, nodes=[msk, node("spb", "secondary")]) == []
+    assert spb(True, nodes=[msk, node("spb", "secondary", age=0)]) == []
 
 
 @pytest.mark.parametrize(
@@ -98,3 +108,17 @@ def test_an_interrupted_registration_is_repeated(spb: Any, node: Any) -> None:
     answers = {"nodes": [msk, itself], "sender": [(msk.host,)], "removed": removed}
     assert spb(True, left=True, **answers)[-1] == "enable monitor URI"
     assert removed == [(itself.host, itself.port)]
+
+
+def test_a_keeper_that_has_missed_the_reload_gets_another(spb: Any) -> None:
+    assert spb(False, heard="reload")[-2:] == ["enable monitor URI", "reload"]
+
+
+def test_a_keeper_that_never_reports_is_named(spb: Any) -> None:
+    with pytest.raises(host.HostError, match="keeper of spb does not report"):
+        spb(False, heard=None)
+
+
+def test_the_next_run_reloads_a_silent_keeper_unless_its_node_is_stopped(spb: Any, node: Any) -> None:
+    assert spb(False, nodes=[node("spb", "single", age=600)], heard="reload") == ["reload"]
+    assert spb(False, nodes=[node("spb", "single", age=600, health=0)]) == []
