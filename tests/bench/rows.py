@@ -150,6 +150,7 @@ def console_pages(subject: Subject) -> Figures:
     if subject.version.checkout != ROOT or not observed():
         return {CONSOLE: "none"}
     with chromium() as page:
+        time.sleep(5)  # until Chromium has started
         started = time.monotonic()
         with console() as address:
             page.goto(address)
