@@ -1,5 +1,6 @@
 """Servers as users have them: with other software, a password for sudo, and public and private addresses."""
 
+import json
 import subprocess
 
 import pytest
@@ -7,7 +8,7 @@ import yaml
 
 from lab import network
 from lab.paths import ROUTER
-from tests.support import dns, notes_platform
+from tests.support import console, dns, notes_platform
 from tests.support.hosts import EDGES
 from tests.support.notes_platform import NAME
 
@@ -27,6 +28,15 @@ systemctl start nginx
 pg_createcluster 17 main --start
 """
 PASSWORD = "dummy password"
+# Reads the status until all hosts have answered or failed, and ends the console.
+BROWSER = """#!/bin/sh
+page=$(curl -sL -o /dev/null -w '%{url_effective}' "$1")
+for _ in $(seq 60); do
+  curl -s "${page}api/status" | tee ~/status.json | grep -q '"pending":[[]]' && break
+  sleep 1
+done
+kill $PPID
+"""
 STATE = "find /etc /var/lib/tandem* /var/backups -type f | sort | xargs md5sum"
 
 
@@ -139,3 +149,17 @@ def test_hosts_use_the_private_addresses(lab, user):
     connections = lab.run(RENTED, "ss -Htn state established '( sport = :5432 or dport = :5432 )'").stdout
     assert user.hosts[1] in connections and "198.51.100." not in connections
     assert "can't reach" not in user.converse("tandem doctor -K", {"Password for sudo": PASSWORD})
+
+
+def test_the_console_uses_the_password_and_opens_the_browser(user):
+    browser = user.home / "bin/xdg-open"
+    browser.write_text(BROWSER)
+    browser.chmod(0o755)
+    shown = user.converse(f"{console.COMMAND[0]} console -K", {"Password for sudo": PASSWORD})
+    status = (user.home / "status.json").read_text()
+    assert PASSWORD not in shown + status
+    hosts = json.loads(status)["hosts"]
+    assert len(hosts) == 2
+    assert all(
+        ("Instances", "ok") in [(one["title"], one["state"]) for one in host["components"]] for host in hosts
+    )
