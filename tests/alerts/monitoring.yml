@@ -347,13 +347,29 @@ tests:
         eval_time: 10m
         exp_alerts: []
       - alertname: LogsNotDelivered
-        eval_time: 14m
+        eval_time: 12m
         exp_alerts:
           - exp_labels: {severity: ticket, store: msk}
             exp_annotations:
               description: The store is running, but it refuses logs, or hosts can't connect to it. Logs arrive late.
               runbook_url: docs/runbooks/LogsNotDelivered.md
               summary: Hosts can't deliver logs to the store of msk
+  - name: a store refuses entries for less than three minutes, soon after it was unreachable
+    interval: 15s
+    input_series:
+      - series: 'node_systemd_unit_state{site="spb", host="spb-app1", name="journal-upload-msk.service", state="active"}'
+        values: 1x19 0x11 1x7 0x9 1x40
+      - series: 'up{job="victorialogs", site="msk", host="msk-obs1", instance="msk-obs1:1"}'
+        values: 1x19 0x10 1x60
+      - series: 'vl_http_errors_total{site="msk", host="msk-obs1", path="/insert/journald/upload"}'
+        values: 0x39 1+1x9 10x40
+    alert_rule_test:
+      - alertname: LogsNotDelivered
+        eval_time: 13m30s
+        exp_alerts: []
+      - alertname: LogsNotDelivered
+        eval_time: 14m30s
+        exp_alerts: []
   - name: a store refuses the entries of one journal
     interval: 15s
     input_series:

@@ -116,7 +116,7 @@ groups:
             and on (store) label_replace(max by (host) (up{job="loki"}) == 1, "store", "$1", "host", "(.+)")
           ) or (
             count by (store) (label_replace(
-              avg_over_time(node_systemd_unit_state{name=~"journal-upload-.+",state="active"}[5m]) < 0.5,
+              avg_over_time(node_systemd_unit_state{name=~"journal-upload-.+",state="active"}[2m]) < 0.5,
               "store", "$1", "name", "journal-upload-([^@.]+).*"
             ))
             and on (store) label_replace(max by (site) (up{job="victorialogs"}) == 1, "store", "$1", "site", "(.+)")
