@@ -128,7 +128,7 @@ upgrade: setup packages ## Deploy an earlier version on a new lab (DEPLOYED=99bc
 	@$(PYTEST) tests/upgrade -v -s $(if $(DEPLOYED),--deployed $(DEPLOYED)) $(if $(TESTS),-k '$(subst $(space), or ,$(strip $(TESTS)))')
 
 .PHONY: replace
-replace: setup packages ## Update, reboot and replace the hosts of the running lab under load (about an hour); some tests with TESTS="updates monitor"
+replace: setup packages ## Update, reboot and replace the hosts of the running lab under load (up to two hours); some tests with TESTS="updates monitor"
 	@$(PYTEST) tests/replace -v -s $(if $(TESTS),-k '$(subst $(space), or ,$(strip $(TESTS)))')
 
 .PHONY: acme
