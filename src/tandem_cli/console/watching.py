@@ -36,6 +36,7 @@ class Watcher:
         self.hosts = {one["name"]: host_type(one) for one in described}
         self._seen = {one["name"]: Seen(reason=one["reason"]) for one in described}
         self._started = self._asked = time.time()
+        self._closed = threading.Event()
         for one in described:
             threading.Thread(
                 target=self._watch, args=(self.hosts[one["name"]], one["wanted"]), daemon=True
@@ -75,13 +76,13 @@ class Watcher:
 
     def close(self) -> None:
         """Stop asking, and end the connections."""
-        self._asked = 0
+        self._closed.set()
         for host in self.hosts.values():
             host.close()
 
     def _watch(self, host: Host, wanted: Mapping[str, Any]) -> None:
         due = 0.0
-        while True:
+        while not self._closed.is_set():
             if time.time() - self._asked > IDLE_SECONDS:
                 host.close()
                 self._seen[host.name], due = Seen(), 0.0
@@ -91,7 +92,8 @@ class Watcher:
             elif time.monotonic() > due:
                 self._seen[host.name] = self._look(host, wanted)
                 due = time.monotonic() + PAUSE_SECONDS
-            time.sleep(TICK_SECONDS)
+            self._closed.wait(TICK_SECONDS)
+        host.close()  # a request that was under way has given its connection back
 
     def _look(self, host: Host, wanted: Mapping[str, Any]) -> Seen:
         try:

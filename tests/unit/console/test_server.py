@@ -1,6 +1,7 @@
 """Who may use the console, and what it says of hosts that do not answer."""
 
 import threading
+from unittest.mock import Mock
 
 import pytest
 from click.testing import CliRunner
@@ -77,6 +78,16 @@ def test_without_a_page_the_connections_end(console, monkeypatch):
     monkeypatch.setattr(watching, "IDLE_SECONDS", -1)
     assert console.wait(lambda status: len(status["pending"]) == 2)["services"] == []
     assert console.a1.closed and console.b1.closed
+
+
+def test_closing_ends_the_threads():
+    before = set(threading.enumerate())
+    host = Mock(**{"has_gone.return_value": False, "run.return_value": {"status": {}}})
+    watcher = watching.Watcher([{"name": "a1", "reason": "", "wanted": {}}], lambda _: host)
+    (thread,) = set(threading.enumerate()) - before
+    watcher.close()
+    thread.join(30)
+    assert not thread.is_alive()
 
 
 def test_alerts_have_their_runbooks(console):
