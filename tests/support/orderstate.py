@@ -5,7 +5,9 @@ from __future__ import annotations
 import json
 import time
 from collections import Counter
+from collections.abc import Callable, Mapping
 from itertools import pairwise
+from math import inf
 from typing import Any
 
 from lab import Lab
@@ -97,31 +99,37 @@ def wait_members(lab: Lab, timeout: float = 420) -> None:
         time.sleep(5)
 
 
-def wait_quiet(lab: Lab, timeout: float = 240) -> float:
-    """Wait until every order is final and every event sent; the seconds it took, or fail with what is left."""
-    started = time.monotonic()
-    left: list[str] = []
-    while time.monotonic() - started < timeout:
-        left = _left(lab)
-        if not left:
-            return time.monotonic() - started
+def drain(count: Callable[[], Mapping[str, int]], patience: float) -> dict[str, int]:
+    """Wait until all counts are 0, or their sum has not reached a new low for `patience` seconds; return the rest.
+
+    So a long backlog on a slow machine is no failure, and one that stays is.
+    """
+    lowest, since = inf, time.monotonic()
+    while left := {name: number for name, number in count().items() if number}:
+        if (total := sum(left.values())) < lowest:
+            lowest, since = total, time.monotonic()
+        elif time.monotonic() - since > patience:
+            break
         time.sleep(2)
-    raise AssertionError(f"orders are not finished after {timeout:.0f} s: {'; '.join(left)}")
-
-
-def _left(lab: Lab) -> list[str]:
-    left = [f"outbox of {name}: {count} rows" for name, count in unsent(lab).items() if count]
-    unfinished = int(psql(lab, primary(lab), UNFINISHED, "orders"))
-    if unfinished:
-        left.append(f"{unfinished} orders are not final")
     return left
 
 
-def wait_delivered(lab: Lab, timeout: float = 150) -> None:
+def wait_quiet(lab: Lab, patience: float = 240) -> float:
+    """Wait until every order is final and every event sent; the seconds it took, or fail with what is left."""
+
+    def count() -> dict[str, int]:
+        outboxes = {f"outbox of {name}": rows for name, rows in unsent(lab).items()}
+        return {**outboxes, "orders that are not final": int(psql(lab, primary(lab), UNFINISHED, "orders"))}
+
+    started = time.monotonic()
+    left = drain(count, patience)
+    assert not left, f"no progress for {patience:.0f} s: {left}"
+    return time.monotonic() - started
+
+
+def wait_delivered(lab: Lab, patience: float = 150) -> None:
     """Wait until all events were sent for the second time, and no message is left; the checker reports what stays."""
-    end = time.monotonic() + timeout
-    while time.monotonic() < end and (any(unsent(lab, "sent_events").values()) or any(queued(lab).values())):
-        time.sleep(2)
+    drain(lambda: unsent(lab, "sent_events") | queued(lab), patience)
 
 
 def found(lab: Lab, stock_before: dict[int, int]) -> Found:
