@@ -18,6 +18,15 @@ SLOT = "select string_agg(wal_status, ' ') from pg_replication_slots"
 JOURNAL = ["journalctl", "-u", "tandem-postgres", "--boot", "-o", "cat", "--no-pager"]
 
 
+@pytest.fixture(params=["standby", "primary"])
+def role(lab, request):
+    """Give the host a role. Before `small_limits`: with them, a backup can remove WAL that a switchover needs."""
+    wait_settled(lab)
+    if {"standby": standby, "primary": primary}[request.param](lab) != HOST:
+        switch_over(lab, "", "")
+    return request.param
+
+
 @pytest.fixture
 def small_limits(lab):
     """Postgres keeps little WAL for an absent standby."""
@@ -39,19 +48,20 @@ def leave_behind(lab, _leader, _follower):
     lab.kill(HOST)
     end = time.monotonic() + 180
     leader = next(host for host in DATA_HOSTS if host != HOST)
-    while psql(lab, leader, SLOT) != "lost":
+    while psql(lab, leader, "select pg_is_in_recovery()") == "t":
+        assert time.monotonic() < end, "no failover"
+        time.sleep(1)
+    needed = psql(lab, leader, "select pg_walfile_name(pg_current_wal_lsn())")
+    # The slot is lost first: the file stays until it is archived, and pg_rewind would copy it.
+    kept = f"select count(*) from pg_ls_waldir() where name = '{needed}'"
+    while (is_reserved := psql(lab, leader, SLOT) != "lost") or psql(lab, leader, kept) != "0":
         assert time.monotonic() < end, "the WAL is not removed"
-        if psql(lab, leader, "select pg_is_in_recovery()") == "f":
-            psql(lab, leader, SEGMENTS)
-            psql(lab, leader, "checkpoint", timeout=90)
+        psql(lab, leader, SEGMENTS if is_reserved else "select pg_switch_wal()")
+        psql(lab, leader, "checkpoint", timeout=90)
         time.sleep(1)
 
 
-@pytest.mark.parametrize("role", ["standby", "primary"])
-def test_a_host_returns_after_its_wal_was_removed(lab, logs, small_limits, role):
-    wait_settled(lab)
-    if {"standby": standby, "primary": primary}[role](lab) != HOST:
-        switch_over(lab, "", "")
+def test_a_host_returns_after_its_wal_was_removed(lab, logs, role, small_limits):
     fault = Fault("removed-wal", leave_behind, lambda lab, p, s: boot(lab, HOST), hold=0.0, total=90.0)
     outcome = run_fault(lab, fault, logs / f"removed-wal-{role}-{int(time.time())}.log")
     print(outcome.line())
