@@ -40,6 +40,30 @@
       changed_when: false
 
 # One host at a time: while the command reads a queue, it holds the queue's messages.
+- name: Find the consumers that have the dead letter
+  hosts: dead_letters_asked
+  gather_facts: false
+  become: true
+  serial: 1
+  vars:
+    asked: "{{ platform | tandem.platform.dead_letter_hosts(service, groups['dead_letters_asked']) }}"
+    is_one_of_several: "{{ verb != 'list' and id | string != 'all' and asked.values() | flatten | length > 1 }}"
+  tasks:
+    - name: List the dead letters
+      tandem.platform.service_command:
+        name: "{{ item }}"
+        command: "{{ [platform.services[item].command[0], 'dead-letters', 'list'] }}"
+        reads_only: true
+      loop: "{{ asked[inventory_hostname] if is_one_of_several else [] }}"
+      register: dead_letters_lists
+
+    - name: Select the consumers that list the ID
+      ansible.builtin.set_fact:
+        dead_letters_found: >-
+          {{ dead_letters_lists.results | selectattr('stdout', 'contains', id | default('') | string)
+          | map(attribute='item') | list }}
+
+# A consumer fails at an ID that it does not have. If none lists the ID, that error is the answer.
 - name: Run the action on the consumers
   hosts: dead_letters_asked
   gather_facts: false
@@ -47,6 +71,7 @@
   serial: 1
   vars:
     asked: "{{ platform | tandem.platform.dead_letter_hosts(service, groups['dead_letters_asked']) }}"
+    is_found: "{{ groups['dead_letters_asked'] | map('extract', hostvars, 'dead_letters_found') is any }}"
     arguments:
       list: []
       show: ["{{ id | default('') | string }}"]
@@ -58,7 +83,7 @@
         name: "{{ item }}"
         command: "{{ [platform.services[item].command[0], 'dead-letters', verb] + arguments[verb] }}"
         reads_only: "{{ verb in ['list', 'show'] }}"
-      loop: "{{ asked[inventory_hostname] }}"
+      loop: "{{ dead_letters_found if is_found else asked[inventory_hostname] }}"
       register: dead_letters_answers
 
     - name: Show the result
@@ -66,7 +91,9 @@
         msg: "{{ lines if lines else 'There are no dead letters.' if verb == 'list' else 'Done.' }}"
       vars:
         lines: "{{ dead_letters_answers.results | map(attribute='stdout_lines') | flatten }}"
-      when: output_format | default('text') != 'json' or verb not in ['list', 'show']
+      when:
+        - dead_letters_answers.results | length > 0
+        - output_format | default('text') != 'json' or verb not in ['list', 'show']
 
 - name: Show the dead letters of all consumers as one document
   hosts: dead_letters_asked

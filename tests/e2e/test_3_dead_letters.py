@@ -8,7 +8,7 @@ import time
 import pytest
 
 from tests.support.cluster import primary, psql
-from tests.support.hosts import APP_HOSTS
+from tests.support.hosts import APP_HOSTS, site
 from tests.support.orderstate import queued
 from tests.support.playbook import INVENTORY, ROOT, playbook
 
@@ -17,33 +17,37 @@ pytestmark = pytest.mark.full
 DEAD = "audit:user.login_failed:dead"
 # As if a release had gone wrong: it leaves through the outbox like any event.
 POISON = """insert into outbox (message_id, subject, type, body)
-  values (gen_random_uuid(), gen_random_uuid()::text, 'user.login_failed', 'no JSON') returning message_id"""
+  values (gen_random_uuid(), gen_random_uuid()::text, '{}', 'no JSON') returning message_id"""
 
 
-def act(verb, *options):
-    arguments = ["-e", "service=audit", "-e", f"verb={verb}"]
+def act(verb, *options, service="audit", limit=()):
+    arguments = [*limit, "-e", f"service={service}", "-e", f"verb={verb}"]
     for option in options:
         arguments += ["-e", option]
     return playbook("playbooks/dead_letters.yml", *arguments)
 
 
-def wait_for(lab, count):
+def letters(*words):
+    command = [sys.executable, "-m", "tandem_cli", "dead-letters", *words, "--json", f"-i{INVENTORY}"]
+    return json.loads(subprocess.check_output(command, cwd=ROOT))["dead_letters"]
+
+
+def wait_for(lab, count, queue=DEAD):
     end = time.monotonic() + 30
-    while (found := queued(lab)[DEAD]) != count:
-        assert time.monotonic() < end, f"{found} messages in {DEAD}, not {count}"
+    while (found := queued(lab)[queue]) != count:
+        assert time.monotonic() < end, f"{found} messages in {queue}, not {count}"
         time.sleep(1)
 
 
 def test_dead_letters_are_shown_sent_again_and_dropped(lab):
-    message = psql(lab, primary(lab), POISON, "users").splitlines()[0]
+    message = psql(lab, primary(lab), POISON.format("user.login_failed"), "users").splitlines()[0]
     wait_for(lab, 1)
     run = act("list")
     assert run.rc == 0, run.output[-3000:]
     assert message in run.output
     assert "Invalid JSON" in run.output, run.output[-3000:]
     for words in (["list", "audit"], ["show", "audit", message]):
-        command = [sys.executable, "-m", "tandem_cli", "dead-letters", *words, "--json", f"-i{INVENTORY}"]
-        (letter,) = json.loads(subprocess.check_output(command, cwd=ROOT))["dead_letters"]
+        (letter,) = letters(*words)
         assert letter["id"] == message and ("body" in letter) == ("show" in words)
     run = act("requeue", f"id={message}")
     assert run.rc == 0, run.output[-3000:]
@@ -57,3 +61,21 @@ def test_dead_letters_are_shown_sent_again_and_dropped(lab):
     records = "".join(lab.run(host, journal, timeout=20).stdout for host in APP_HOSTS)
     dropped = [line for line in records.splitlines() if message in line and "dead letter dropped" in line]
     assert len(dropped) == 1 and "only a test" in dropped[0], records[-2000:]
+
+
+def test_a_dead_letter_is_found_in_the_queue_of_one_site(lab):
+    message = psql(lab, primary(lab), POISON.format("product.changed"), "products").splitlines()[0]
+    first, second = APP_HOSTS
+    queues = {host: f"products:product.changed:{site(host)}:dead" for host in APP_HOSTS}
+    for queue in queues.values():
+        wait_for(lab, 1, queue)
+    drop = ["drop", f"id={message}", "reason=test", f"confirm={message}"]
+    run = act(*drop, service="products", limit=["--limit", first])
+    assert run.rc == 0, run.output[-3000:]
+    wait_for(lab, 0, queues[first])
+    assert [letter["host"] for letter in letters("show", "products", message)] == [second]
+    run = act(*drop, service="products")
+    assert run.rc == 0 and run.output.count("Done.") == 1, run.output[-3000:]
+    wait_for(lab, 0, queues[second])
+    run = act("show", f"id={message}", service="products")
+    assert run.rc != 0 and f"There is no dead letter {message}" in run.output
