@@ -75,7 +75,8 @@ def test_a_dead_letter_is_found_in_the_queue_of_one_site(lab):
     wait_for(lab, 0, queues[first])
     assert [letter["host"] for letter in letters("show", "products", message)] == [second]
     run = act(*drop, service="products")
-    assert run.rc == 0 and run.output.count("Done.") == 1, run.output[-3000:]
+    assert run.rc == 0 and "Done." not in run.output, run.output[-3000:]
+    assert [host for host, count in run.changed.items() if count] == [second]
     wait_for(lab, 0, queues[second])
     run = act("show", f"id={message}", service="products")
     assert run.rc != 0 and f"There is no dead letter {message}" in run.output
