@@ -16,6 +16,7 @@ from dataclasses import dataclass, field
 from threading import Timer
 
 from .haproxy import Haproxy, HaproxyError
+from .health import TCP
 from .health import problem as health_problem
 from .instances import SPARE, Instance, Target
 from .managers import Manager, Managers
@@ -54,7 +55,7 @@ class Times:
     `start`: until an instance is healthy. `drain`: for requests in flight. `notice`: until the checks of all
     callers have seen that the load balancer fails the health checks of a service; `back`: until they have
     detected that it is available again.
-    `stable`: how long an instance without a health address must live to count as healthy.
+    `stable`: how long an instance without a health page must live to count as healthy.
     `goodbye`: for a stopping instance to close its WebSockets and event streams itself.
     """
 
@@ -398,8 +399,10 @@ class Roller:
         if revision is not None and instance.revision != revision:
             return f"the process is of revision {instance.revision or '(unknown)'}"
         address = service.address(instance.number)
-        if address is not None:
-            return self.health(*address)
+        problem = self.health(*address) if address else ""
+        # An open port proves little: gunicorn listens before its workers load the application.
+        if problem or (address and service.health != TCP):
+            return problem
         return "" if age >= self.times.stable else f"it lives for only {age:.1f} s"
 
     def report(

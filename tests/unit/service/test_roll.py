@@ -264,6 +264,22 @@ def test_worker_must_live_for_a_while():
     assert host.time >= 3
 
 
+class Brief(Host):
+    """The new revision listens for a second and then ends, as gunicorn does if its workers fail to boot."""
+
+    def instance(self, service, number):
+        if self.time > 1 and self.units.get(number) == "new":
+            del self.units[number]
+        return super().instance(service, number)
+
+
+def test_a_program_that_listens_and_then_ends_is_not_healthy():
+    host = Brief(units={1: "old", 2: "old"}, template_text="new", holds={1: "old", 2: "old"})
+    with pytest.raises(RollError, match="It runs its previous revision again"):
+        host.roller().restart(replace(USERS, health="tcp"), 1)
+    assert host.units == {1: "old", 2: "old"}
+
+
 def found(host, *numbers):
     return [
         Instance("users", n, "active", "running", pid=n, revision=host.units[n], enabled=True)
