@@ -28,9 +28,8 @@ def team(lab, tmp_path_factory):
     folder, env = tmp_path_factory.mktemp("m"), lab.env()
     source, address = clone(folder / "tandem"), env["hosts"][HOST]["address"]
     with Controller(folder / "ann") as ann, Controller(folder / "bob") as bob:
-        ann.install(source)
-        bob.share(ann)
         for controller in (ann, bob):
+            controller.install(source)
             controller.add_key(env["ssh"]["key"], env["ssh"]["user"], [address])
         deploy = ann.create_platform(source, NAME, address, env["ssh"]["user"])
         configure(ann.home / "shop")
@@ -195,7 +194,7 @@ def test_a_new_computer_restores_the_store_for_a_new_host(lab, team, tmp_path_fa
     copy = lab.run(HOST, ["cat", "/var/lib/tandem-secrets/secrets.vault"], check=True).stdout
     lab.reset(HOST, with_packages=True)
     with Controller(tmp_path_factory.mktemp("c") / "cat") as cat:
-        cat.share(ann)
+        cat.install(ann.home.with_name("tandem"))
         cat.add_key(env["ssh"]["key"], env["ssh"]["user"], [env["hosts"][HOST]["address"]])
         for name in ("shop", "examples"):
             shutil.copytree(ann.home / name, cat.home / name, ignore=shutil.ignore_patterns(".secrets"))

@@ -23,7 +23,7 @@ STATE = f"find {FOLDERS} -type f | sort | xargs md5sum"
 
 @pytest.fixture(scope="module")
 def team(lab, tmp_path_factory):
-    """Three computers with one installation, and new hosts."""
+    """Three computers with the same version, and new hosts."""
     lab.reset(*HOSTS, with_packages=True)
     folder = tmp_path_factory.mktemp("t")
     source, env = clone(folder / "tandem"), lab.env()
@@ -33,10 +33,8 @@ def team(lab, tmp_path_factory):
         Controller(folder / "bob") as bob,
         Controller(folder / "eve") as eve,
     ):
-        ann.install(source)
-        for other in (bob, eve):
-            other.share(ann)
         for controller in (ann, bob, eve):
+            controller.install(source)
             controller.add_key(env["ssh"]["key"], env["ssh"]["user"], addresses)
         ann.tandem(
             *("new", "shop", "--name=shop.example.org", f"--hosts={' '.join(addresses)}"),

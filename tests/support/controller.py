@@ -163,11 +163,6 @@ class Controller:
         values = json.loads(self.run(self.program("python"), "-c", READ_SECRETS).output)
         return {name: value for name, value in values.items() if not name.startswith("certificates/")}
 
-    def share(self, other: Controller) -> None:
-        """Use the installation of another controller."""
-        self._command.parent.mkdir(parents=True)
-        self._command.symlink_to(other.program("tandem"))
-
     def add_key(self, key: Path, user: str, addresses: Iterable[str]) -> None:
         """Add a private key to the agent, and log in to each address once, accepting its host key."""
         self.run("ssh-add", str(key))
