@@ -161,7 +161,7 @@ SUITES = (
     end_to_end("7_documented_commands", "playbooks/ src/"),
     end_to_end("7_rotate", "rotat certificates", Needs.OBSERVED),
     end_to_end("8_no_apps", "roles/nginx"),
-    target("acme", "acme roles/nginx", Needs.SHOP),
+    target("acme", "acme roles/nginx", Needs.OBSERVED),
     target("cdn", "cdn cache_purge roles/nginx", Needs.SHOP),
     target("console", "console store_queries dashboards channel", Needs.OBSERVED),
     target("observe", "prometheus alert grafana logs journal exporter", Needs.OBSERVED, "observability"),
