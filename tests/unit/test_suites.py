@@ -118,9 +118,9 @@ def test_no_suite_starts_after_the_time(record):
 
 
 def test_the_suite_that_passed_longest_ago_is_first(record):
-    record.write("acme", Passed(record.head(), "2026-02-01", 1))
+    record.write("e2e-weather", Passed(record.head(), "2026-02-01", 1))
     record.write("cdn", Passed(record.head(), "2026-01-01", 1))
     names = [suite.name for suite in choose([], record, only_due=False)]
-    assert names.index("lint") < names.index("e2e-rollback") < names.index("cdn") < names.index("acme")
+    assert names.index("lint") < names.index("e2e-rollback") < names.index("cdn") < names.index("e2e-weather")
     assert set(names) == {suite.name for suite in SUITES} - {"vm"}
-    assert {suite.name for suite in choose([], record, only_due=True)} == set(names) - {"acme", "cdn"}
+    assert {suite.name for suite in choose([], record, only_due=True)} == set(names) - {"e2e-weather", "cdn"}
