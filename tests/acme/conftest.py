@@ -55,11 +55,27 @@ def loaded(lab, authority, logs, request) -> Iterator[Load]:
 
 
 @pytest.fixture
-def hurry(lab) -> Callable[[], None]:
+def pause(lab) -> Callable[[], None]:
+    """Stop the timers and wait for the runs that they have started, which write their state at the end."""
+    command = (
+        "systemctl stop tandem-acme.timer; "
+        "while systemctl list-jobs --no-legend tandem-acme.service | grep -q tandem-acme; do sleep 1; done"
+    )
+
+    def run() -> None:
+        for edge in EDGES:
+            lab.run(edge, command, timeout=300).check_returncode()
+
+    return run
+
+
+@pytest.fixture
+def hurry(lab, pause) -> Callable[[], None]:
     """Let the edges request a new certificate now, and check it every 20 seconds from then on."""
     timer = "[Timer]\nOnActiveSec=\nOnActiveSec=1s\nOnUnitInactiveSec=20s\n"
 
     def run() -> None:
+        pause()
         for edge in EDGES:
             lab.run(edge, f"mkdir -p {DROP_IN}; cat >{DROP_IN}/test.conf", input=timer).check_returncode()
             command = "systemctl daemon-reload; systemctl restart tandem-acme.timer"

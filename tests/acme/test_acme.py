@@ -93,11 +93,13 @@ def test_renewals_are_not_noticed(lab, authority, hurry, await_certificates, sho
 
 
 def test_service_continues_while_the_authority_is_away(
-    lab, authority, name, hurry, await_certificates, long_lived, loaded
+    lab, authority, name, pause, hurry, await_certificates, long_lived, loaded
 ):
     public = [*lab.env()["public_names"], NEW]
+    pause()
+    former = shown(authority, name)
     hurry()
-    before = await_certificates(name, besides=shown(authority, name), names=public)
+    before = await_certificates(name, besides=former, names=public)
     with authority.away():
         started = time.monotonic()
         hurry()
@@ -117,7 +119,7 @@ def test_service_continues_while_the_authority_is_away(
     await_certificates(name, besides=before, names=public)
 
 
-def test_dns_challenges(lab, deploy, authority, acme, name, await_certificates):
+def test_dns_challenges(lab, deploy, authority, acme, name, pause, await_certificates):
     """The CA asks the platform's name servers. It refuses one name, then one server is down."""
     before = shown(authority, name)
     zones = [*ENTRY["platform_dns"]["zones"], ZONE]
@@ -136,6 +138,7 @@ def test_dns_challenges(lab, deploy, authority, acme, name, await_certificates):
         published = [dns.ask(hosts[edge]["address"], f"_acme-challenge.{name}", dns.TXT) for edge in EDGES]
         print(f"\nresponses to challenges by name server: {published}")
         assert all(len(found) == len(EDGES) for found in published)
+        pause()
         before = shown(authority, name)
         lab.run(EDGES[-1], "systemctl stop gdnsd").check_returncode()
         # It fails because of the refused name, after it has requested all others.
