@@ -26,6 +26,7 @@ ENTRY = {
         "init": [str(APPS / "places.sql")],
     },
 }
+BACKREST = ["pgbackrest", "--config=/etc/pgbackrest/repository.conf", "--stanza=tandem", "--repo=1"]
 NEAREST = "select id from places order by meaning <-> '[3,2,2]' limit 1"
 DISTANCE = "select round(st_distance(a.place::geography, b.place::geography) / 1000) from places a, places b"
 
@@ -79,9 +80,14 @@ def test_extensions_work_on_both_nodes(lab, variables):
 
 def test_a_backup_with_extensions_is_verified(lab, variables):
     """The witness restores it, and reads every table and index."""
-    lab.run(WITNESS, "systemctl start tandem-backup", timeout=600).check_returncode()
-    log = lab.run(WITNESS, "journalctl -u tandem-backup -o cat -n 20").stdout
-    assert ": sound, " in log, log
+    lab.run(WITNESS, "systemctl start tandem-backup", timeout=600, check=True)
+    # The job takes a backup only when one is due, so its newest one can be older than the extensions.
+    lab.run(WITNESS, [*BACKREST, "--type=diff", "backup"], user="postgres", timeout=600, check=True)
+    lab.run(WITNESS, "systemctl start tandem-backup", timeout=600, check=True)
+    listed = lab.run(WITNESS, [*BACKREST, "--output=json", "info"], user="postgres", check=True).stdout
+    label = json.loads(listed)[0]["backup"][-1]["label"]
+    log = lab.run(WITNESS, "journalctl -u tandem-backup -o cat").stdout
+    assert f"{label}: sound, " in log, log[-4000:]
 
 
 def test_a_key_that_is_refused_stops_the_run_before_services_change(variables, logs):
