@@ -49,12 +49,20 @@ def printed(lab, hosts, verb, since):
     return Counter(word for host in hosts for word in lab.run(host, command).stdout.split() if "-" in word)
 
 
-def wait_for_jobs(lab, host, seconds=90):
-    """Wait until a host has sent a new job of each kind, and has run one of them."""
+def kinds(jobs):
+    return {job.split("-")[0] for job in jobs}
+
+
+def wait_for_jobs(lab, host, running, seconds=90):
+    """Wait until, of each kind, a new job of a host has run, and the host has run a new job.
+
+    These can be two jobs: two workers that take turns can each get all jobs of the other host.
+    """
     since = time.time() + 1
     while True:
-        done = printed(lab, [host], "sent", since) & printed(lab, [host], "ran", since)
-        if not (missing := set(KINDS) - {job.split("-")[0] for job in done}):
+        delivered = printed(lab, [host], "sent", since) & printed(lab, running, "ran", since)
+        taken = printed(lab, running, "sent", since) & printed(lab, [host], "ran", since)
+        if not (missing := set(KINDS) - (kinds(delivered) & kinds(taken))):
             return
         assert time.time() < since + seconds, f"{host} runs no jobs of {missing}"
         time.sleep(2)
@@ -64,15 +72,15 @@ def test_the_workers_continue_by_themselves(lab, logs):
     redis.deploy(ENTRIES, logs / "queues-added.log")
     try:
         primary, replica = redis.wait_synced(lab)
-        wait_for_jobs(lab, replica)
+        wait_for_jobs(lab, replica, APP_HOSTS)
         began = time.time()
         time.sleep(10)
         lab.kill(primary)
-        wait_for_jobs(lab, replica)
+        wait_for_jobs(lab, replica, [replica])
         time.sleep(10)
         ended = time.time()
         undo_faults(lab)
-        wait_for_jobs(lab, primary, 240)
+        wait_for_jobs(lab, primary, APP_HOSTS, 240)
         sent = printed(lab, APP_HOSTS, "sent", began) - printed(lab, APP_HOSTS, "sent", ended)
         ran = printed(lab, APP_HOSTS, "ran", began - 1)
     finally:
