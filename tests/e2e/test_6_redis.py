@@ -145,7 +145,8 @@ def test_an_outdated_copy_is_promoted_only_by_hand(lab):
 
 def test_its_data_stays_until_it_is_deleted(lab, logs):
     assert "is in use" in tandem("redis", NAME, "--delete", "--yes", fails=True)
-    assert "keeps its data" in redis.deploy({}, logs / "redis-removed.log").output
+    removed = redis.deploy({}, logs / "redis-removed.log")
+    assert "is stopped, and keeps its data" in " ".join(removed.output.split())
     assert all(lab.run(host, f"test -d {DATA}/appendonlydir").returncode == 0 for host in DATA_HOSTS)
     tandem("redis", NAME, "--delete", "--yes", entries={})
     assert all(lab.run(host, f"test -e {DATA}").returncode for host in DATA_HOSTS)
