@@ -184,8 +184,9 @@ def _require_space(wheels: Iterable[Wheel], root: Path) -> None:
     free = shutil.disk_usage(next(path for path in (root, *root.parents) if path.exists())).free
     if needed and free < needed + SPARE_BYTES:
         raise InstallError(
-            f"The releases need {needed // 1024**2} MiB in {root}, where {free // 1024**2} MiB are free. "
-            "Next: make space (docs/disk-space.md), or make them smaller"
+            f"The releases need {needed // 1024**2} MiB in {root}, where {free // 1024**2} MiB are free "
+            f"and {SPARE_BYTES // 1024**2} MiB must stay free. "
+            "Next: make space (tandem docs disk-space), or make them smaller"
         )
 
 

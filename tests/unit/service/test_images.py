@@ -78,8 +78,8 @@ def test_releases_share_layers_and_outlive_each_other(world):
 
 def test_a_disk_without_space_is_not_filled(world, monkeypatch):
     release = world.make(BASE)
-    monkeypatch.setattr(service_releases, "SPARE_BYTES", 10**18)
-    with pytest.raises(service_releases.InstallError, match="make space"):
+    monkeypatch.setattr(service_releases, "SPARE_BYTES", 10**12 * 1024**2)
+    with pytest.raises(service_releases.InstallError, match=f"{10**12} MiB must stay free. Next: make space"):
         world.install(release)
     assert not list(world.root.glob("services/*"))
 
