@@ -6,6 +6,7 @@ import time
 import pytest
 
 from lab.world import s3
+from tests.support.backups import backups, pgbackrest
 from tests.support.cluster import primary, psql, wait_settled
 from tests.support.hosts import APP_HOSTS, DATA_HOSTS, WITNESS
 from tests.support.playbook import ROOT, playbook
@@ -26,7 +27,6 @@ ENTRY = {
         "init": [str(APPS / "places.sql")],
     },
 }
-BACKREST = ["pgbackrest", "--config=/etc/pgbackrest/repository.conf", "--stanza=tandem", "--repo=1"]
 NEAREST = "select id from places order by meaning <-> '[3,2,2]' limit 1"
 DISTANCE = "select round(st_distance(a.place::geography, b.place::geography) / 1000) from places a, places b"
 
@@ -82,10 +82,9 @@ def test_a_backup_with_extensions_is_verified(lab, variables):
     """The witness restores it, and reads every table and index."""
     lab.run(WITNESS, "systemctl start tandem-backup", timeout=600, check=True)
     # The job takes a backup only when one is due, so its newest one can be older than the extensions.
-    lab.run(WITNESS, [*BACKREST, "--type=diff", "backup"], user="postgres", timeout=600, check=True)
+    pgbackrest(lab, "--type=diff", "backup")
     lab.run(WITNESS, "systemctl start tandem-backup", timeout=600, check=True)
-    listed = lab.run(WITNESS, [*BACKREST, "--output=json", "info"], user="postgres", check=True).stdout
-    label = json.loads(listed)[0]["backup"][-1]["label"]
+    label = backups(lab)[-1]["label"]
     log = lab.run(WITNESS, "journalctl -u tandem-backup -o cat").stdout
     assert f"{label}: sound, " in log, log[-4000:]
 

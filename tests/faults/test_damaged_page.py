@@ -1,10 +1,10 @@
 """A page of the standby is damaged on the day of the full backup: sound backups stay, and a new one is taken."""
 
-import json
 import time
 
 import pytest
 
+from tests.support.backups import backups, pgbackrest
 from tests.support.cluster import primary, psql, standby, wait_settled
 from tests.support.faults import Fault, run_fault
 from tests.support.hosts import WITNESS
@@ -16,22 +16,19 @@ PAGE = (
 # The hourly job on the day of the full backup, which is a week after the last one.
 FULL_DAY = "from backups import backup, records; records.FULL_AFTER = -records.DAY; backup.run(1, '02:00', 2)"
 JOB = ["env", "PYTHONPATH=/usr/lib/tandem", "PYTHONDONTWRITEBYTECODE=1", "python3", "-c", FULL_DAY]
-BACKREST = ["pgbackrest", "--config=/etc/pgbackrest/repository.conf", "--stanza=tandem", "--repo=1"]
 
 
-def backups(lab):
+def full_backups(lab):
     """Return the labels of the witness's full backups, and whether each has damaged pages."""
-    said = lab.run(WITNESS, [*BACKREST, "--output=json", "info"], user="postgres").stdout
-    listed = json.loads(said)[0]["backup"]
-    return {item["label"]: bool(item["error"]) for item in listed if item["type"] == "full"}
+    return {item["label"]: bool(item["error"]) for item in backups(lab) if item["type"] == "full"}
 
 
 @pytest.fixture
 def undamaged(lab):
     yield
     psql(lab, primary(lab), "drop table if exists damaged")
-    for label in [label for label, damaged in backups(lab).items() if damaged]:
-        lab.run(WITNESS, [*BACKREST, "expire", f"--set={label}"], user="postgres").check_returncode()
+    for label in [label for label, damaged in full_backups(lab).items() if damaged]:
+        pgbackrest(lab, "expire", f"--set={label}")
 
 
 def damage_and_back_up(lab, leader, follower):
@@ -47,11 +44,11 @@ def damage_and_back_up(lab, leader, follower):
 
 def test_the_full_backup_of_a_damaged_standby(lab, logs, undamaged):
     lab.run(WITNESS, ["systemctl", "start", "tandem-backup"], timeout=300).check_returncode()
-    before = backups(lab)
+    before = full_backups(lab)
     fault = Fault("damaged-page", damage_and_back_up, lambda lab, p, s: None, hold=0.0, promise=3.0)
     outcome = run_fault(lab, fault, logs / f"damaged-page-{int(time.time())}.log")
     print(outcome.line())
-    after = backups(lab)
+    after = full_backups(lab)
     assert before.items() <= after.items(), "a sound backup was removed"
     assert [damaged for label, damaged in sorted(after.items()) if label not in before] == [True, False]
     assert outcome.primary == primary(lab) != standby(lab)
