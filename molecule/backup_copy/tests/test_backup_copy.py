@@ -6,11 +6,13 @@
 from __future__ import annotations
 
 import json
+from pathlib import Path
 from typing import Any
 
-from tests.support.scenario import said
+from tests.support.scenario import play, said
 
 PROGRAM = "python3 -I /usr/lib/tandem/backup_copy.py"
+METRICS = Path("/var/lib/prometheus/node-exporter/tandem_backup_copy.prom")
 INFO = "/var/lib/pgbackrest/backup/tandem/backup.info"
 
 
@@ -34,3 +36,11 @@ def test_a_store_that_is_away_is_no_failed_unit(host: Any) -> None:
 
 def test_only_root_reads_the_key(host: Any) -> None:
     assert host.run("runuser -u nobody -- head -c 1 /etc/tandem/backup-copy/store.json").rc != 0
+
+
+def test_the_metrics_are_removed_with_the_copy(host: Any) -> None:
+    """They would fire its alerts."""
+    said(host, f"mkdir -p {METRICS.parent}; systemctl start tandem-backup-copy")
+    assert "tandem_backup_copy_verified 1" in said(host, f"runuser -u nobody -- cat {METRICS}")
+    play(Path(__file__).parents[1] / "converge.yml", backup_copy_store=None)
+    assert not host.file(str(METRICS)).exists

@@ -7,16 +7,18 @@ from __future__ import annotations
 
 import json
 import time
+from pathlib import Path
 from typing import Any
 
 import pytest
 
-from tests.support.scenario import said
+from tests.support.scenario import play, said
 
 HOST = "m-restic"
 BACKUP = f"tandem-volumes@{HOST}.service"
 # As docs/how-to/restore.md shows it.
 RESTIC = f"systemd-run --quiet --pipe --wait --property=EnvironmentFile=/etc/tandem/restic/{HOST}.env restic --no-cache"
+METRICS = Path("/var/lib/prometheus/node-exporter/tandem_volumes.prom")
 VOLUMES = "python3 -I /usr/lib/tandem/volumes.py"
 
 
@@ -38,6 +40,13 @@ def test_the_newest_backup_is_checked(host: Any) -> None:
     found = state(host)
     assert found["verified"]["ok"], found
     assert 'tandem_backup_count{volumes="other"} 0' in said(host, "cat /var/lib/restic/volumes.prom")
+
+
+def test_the_node_exporter_can_read_the_metrics(host: Any) -> None:
+    said(host, f"mkdir -p {METRICS.parent}; systemctl start tandem-volumes-check")
+    assert f'tandem_backup_verified{{volumes="{HOST}"}} 1' in said(
+        host, f"runuser -u nobody -- cat {METRICS}"
+    )
 
 
 def test_a_folder_is_restored(host: Any) -> None:
@@ -100,3 +109,10 @@ def test_only_the_server_and_root_read_keys_and_backups(host: Any) -> None:
         f"/var/lib/restic/{HOST}",
     ):
         assert host.run(f"runuser -u nobody -- head -c 1 {path}").rc != 0, path
+
+
+def test_no_metrics_stay_without_volumes(host: Any) -> None:
+    """They would fire BackupTooOld."""
+    assert host.file(str(METRICS)).exists
+    play(Path(__file__).parents[1] / "converge.yml", restic_folders=[], restic_clients=[])
+    assert not host.file(str(METRICS)).exists

@@ -2,6 +2,7 @@
 __backup_copy_program: /usr/lib/tandem/backup_copy.py
 __backup_copy_client: /usr/lib/tandem/s3_client.py
 __backup_copy_folder: /etc/tandem/backup-copy
+__backup_copy_textfile: /var/lib/prometheus/node-exporter/tandem_backup_copy.prom
 __backup_copy_key: pgbackrest/cipher_pass
 __backup_copy_used: "{{ backup_copy_store is not none and backup_copy_store | length > 0 }}"
 
@@ -42,4 +43,4 @@ __backup_copy_files:
 __backup_copy_absent: >-
   {{ [] if __backup_copy_used else
      [__backup_copy_program, __backup_copy_client, __backup_copy_folder, '/etc/systemd/system/tandem-backup-copy.service',
-      '/etc/systemd/system/tandem-backup-copy.timer'] }}
+      '/etc/systemd/system/tandem-backup-copy.timer', __backup_copy_textfile] }}

@@ -4,6 +4,7 @@ __restic_directory: /etc/tandem/restic
 __restic_program: /usr/lib/tandem/volume_backups.py
 __restic_rekey_program: /usr/lib/tandem/change_keys.py
 __restic_client: /usr/lib/tandem/volumes.py
+__restic_textfile: /var/lib/prometheus/node-exporter/tandem_volumes.prom
 __restic_tls:
   ca: /etc/tandem/tls/ca.pem
   certificate: /etc/tandem/tls/restic/certificate.pem
@@ -76,4 +77,4 @@ __restic_key_paths: ["{{ __restic_directory }}/keys", "{{ __restic_directory }}/
 # Existing backups stay.
 __restic_absent: >-
   {{ ([] if restic_folders else (__restic_client_files + __restic_repository_files) | map(attribute='path'))
-     + ([] if restic_clients else (__restic_server_files | map(attribute='path')) + __restic_key_paths) }}
+     + ([] if restic_clients else (__restic_server_files | map(attribute='path')) + __restic_key_paths + [__restic_textfile]) }}
