@@ -406,3 +406,14 @@ def test_new_certificates_are_taken_without_a_restart(on: On) -> None:
     before = said(on("m-mq-msk"), f"systemctl show -P MainPID {UNIT}")
     said(on("m-mq-msk"), f"systemctl reload {UNIT}")
     assert said(on("m-mq-msk"), f"systemctl show -P MainPID {UNIT}") == before
+
+
+def test_the_repair_reaches_the_node_on_a_busy_host(on: On) -> None:
+    host = on("m-mq-msk")
+    busy = "systemd-run --quiet --property=RuntimeMaxSec=300 --unit=busy$n sh -c 'while :; do :; done'"
+    said(host, f"for n in $(seq $((6 * $(nproc)))); do {busy}; done")
+    try:
+        said(host, f"systemctl start {UNIT}-repair")
+    finally:
+        said(host, "systemctl stop 'busy*'")
+    assert "Finished" in said(host, f"journalctl -u {UNIT}-repair -o cat -n 3")
