@@ -261,8 +261,11 @@ def test_everything_comes_back_with_the_catalog(on: On) -> None:
 
 
 def test_an_empty_queue_goes(on: On) -> None:
-    play("objects.yml", **less())
-    assert queues(on) == set()
+    # The API counts the message of the test before for some seconds more, and the queue stays for that long.
+    end = time.monotonic() + 30
+    while "because: it holds 1 messages" in (told := play("objects.yml", **less())):
+        assert time.monotonic() < end, told
+    assert queues(on) == set(), told
     policies = said(on("m-mq-msk"), "rabbitmqctl --silent list_policies -p tandem")
     assert QUEUE not in policies
     play("objects.yml")
