@@ -334,7 +334,8 @@ def logged():
     direct.request("GET", "/reports/direct", headers={"Host": "shop.example.org"})
     direct.getresponse().read()
     entries = []
-    while not any("/reports/direct" in entry for entry in entries):
+    # The app host logs to the same socket, and can be first.
+    while not any("/reports/direct" in entry and '"router"' in entry for entry in entries):
         entries.append(journal.recv(8192).decode())
     time.sleep(1.5)  # NGINX writes its log once a second
     lines = [json.loads(line) for line in Path("/var/log/nginx/access.log").read_text().splitlines()]
