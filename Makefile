@@ -116,7 +116,7 @@ s3: setup ## Test the copy of the backups with a real S3 server (SeaweedFS) and 
 	@$(PYTEST) tests/s3 -v
 
 .PHONY: faults
-faults: setup ## Run every fault ROUNDS times on the running lab (two hours), or some: FAULTS="kill-primary full-disk"; RESUME=1 continues
+faults: setup ## Run every fault ROUNDS times on the running lab (over two hours a round), or some: FAULTS="kill-primary full-disk"; RESUME=1 continues
 	@$(PYTEST) tests/faults -v -s --rounds $(ROUNDS) $(if $(RESUME),--resume) $(if $(FAULTS),-k '$(subst $(space), or ,$(strip $(FAULTS)))')
 
 .PHONY: kills
