@@ -288,6 +288,14 @@ def test_a_service_without_instances_is_unavailable_for_a_moment(sudo: Any) -> N
         assert answer.json["title"] == "Service Unavailable"
 
 
+def test_when_the_unit_has_started_the_router_knows_which_services_do_not_run(sudo: Any) -> None:
+    """As after a boot: NGINX starts now, and its requests must go to other hosts."""
+    sudo.check_output("systemctl stop instance@5020 && systemctl restart haproxy")
+    found = servers(sudo)
+    assert found["route_orders", "m-haproxy"]["status"] == "DOWN"
+    assert found["route_users", "m-haproxy"]["status"] == "UP"
+
+
 def test_the_service_s_own_errors_pass_as_they_are(host: Any) -> None:
     for status in (404, 500, 503):
         answer = ask(host, f"{ROUTER}/users/1?status={status}")
