@@ -1,29 +1,80 @@
 %% Repairs a node whose disk was full: Raft stops or loses entries then, and RabbitMQ 4.0 does not recover by itself
 %% (rabbitmq/ra#585). `rabbitmqctl eval_file` runs this on the node, and the node's log says what was repaired.
 
-States = fun() ->
-    Nodes = rabbit_nodes:list_running(),
-    maps:from_list(rabbit_misc:append_rpc_all_nodes(Nodes, rabbit_quorum_queue, all_replica_states, [], 10000))
+%% Whether this node's member of a queue can read all of its log: whole, {gap, Index} or unknown. A member with a gap
+%% counts as working. As leader it may commit nothing more, and it does not start again after a restart.
+Log = fun(Name) ->
+    try
+        #{snapshot_index := Snapshot, last_written_index := Last} = ra:key_metrics({Name, node()}),
+        % The member waits for registered readers. The process that erpc starts for this call ends at once.
+        Opened = erpc:call(node(), ra, register_external_log_reader, [{Name, node()}], 5000),
+        % Newest first: those entries are in memory, and soon move to files that this reader does not know.
+        Read = fun
+            Next(Index, Reader) when Index =< Snapshot; Index =< 0 -> {whole, Reader};
+            Next(Index, Reader) ->
+                case ra_log_reader:fetch_term(Index, Reader) of
+                    {undefined, Used} -> {{gap, Index}, Used};
+                    {_, Used} -> Next(Index - 1, Used)
+                end
+        end,
+        {Result, Finished} = Read(Last, Opened),
+        ra_log_reader:close(Finished),
+        Result
+    catch _:_ -> unknown
+    end
 end,
 
-%% This node's queue members that have stopped or wait for lost entries, with the end of their logs. Only those of queues
-%% whose other members all work: replacing a member takes a majority.
-Stuck = fun() ->
-    All = States(),
+%% The members with a gap, and its index. Entries are lost only when the WAL restarts, so a node whose logs were whole
+%% does not read them again before that.
+Gaps = fun(Names) ->
+    Wal = whereis(ra_log_wal),
+    case persistent_term:get(tandem_checked_wal, none) of
+        Wal -> #{};
+        _ ->
+            Logs = [{Name, Log(Name)} || Name <- Names],
+            lists:all(fun({_, Result}) -> Result =:= whole end, Logs) andalso persistent_term:put(tandem_checked_wal, Wal),
+            maps:from_list([{Name, Gap} || {Name, {gap, _} = Gap} <- Logs])
+    end
+end,
+
+%% This node's queue members that have stopped or wait for lost entries, with the end of their logs, and those with a
+%% gap. Only those of queues whose other members all work: replacing a member takes a majority. A member that still runs
+%% is kept unless the others' logs are whole: it may have the last copy of an entry.
+Damaged = fun() ->
+    Nodes = rabbit_nodes:list_running(),
+    All = maps:from_list(rabbit_misc:append_rpc_all_nodes(Nodes, rabbit_quorum_queue, all_replica_states, [], 10000)),
     State = fun(Name, Node) -> maps:get(Name, maps:get(Node, All, #{}), stopped) end,
-    [{amqqueue:get_name(Queue), maps:get(last_index, ra:key_metrics({Name, node()}), none)}
-     || Queue <- rabbit_amqqueue:list_local_quorum_queues(),
-        {Name, _} <- [amqqueue:get_pid(Queue)],
-        lists:member(State(Name, node()), [stopped, await_condition]),
-        lists:all(fun(Node) -> lists:member(State(Name, Node), [leader, follower]) end,
-                  maps:get(nodes, amqqueue:get_type_state(Queue)) -- [node()])]
+    Members = [{amqqueue:get_name(Queue), Name, maps:get(nodes, amqqueue:get_type_state(Queue)) -- [node()]}
+               || Queue <- rabbit_amqqueue:list_local_quorum_queues(), {Name, _} <- [amqqueue:get_pid(Queue)]],
+    Found = Gaps([Name || {_, Name, _} <- Members]),
+    Damage = fun(Name, Others) ->
+        case {lists:member(State(Name, node()), [stopped, await_condition]), Found} of
+            {true, _} -> [{ends, maps:get(last_index, ra:key_metrics({Name, node()}), none)}];
+            {false, #{Name := Gap}} ->
+                Logs = erpc:multicall(Others, fun() -> Log(Name) end, 120000),
+                [Gap || lists:usort(Logs) =:= [{ok, whole}]];
+            _ -> []
+        end
+    end,
+    [{Queue, Name, Cause}
+     || {Queue, Name, Others} <- Members,
+        lists:all(fun(Node) -> lists:member(State(Name, Node), [leader, follower]) end, Others),
+        Cause <- Damage(Name, Others)]
 end,
 
 Look = fun() ->
     case {rabbit:is_running(), rabbit_alarm:get_local_alarms(), rabbit_ra_systems:are_running()} of
-        {true, [], true} -> Stuck();
+        {true, [], true} -> Damaged();
         {true, [], false} -> [raft];
         _ -> []  % The node starts or stops, or its disk is still full.
+    end
+end,
+
+%% A leader that was just elected refuses changes until it has committed an entry.
+Delete = fun Again(VHost, Queue, Tries) ->
+    case rabbit_quorum_queue:delete_member(VHost, Queue, node()) of
+        {error, cluster_change_not_permitted} when Tries > 1 -> timer:sleep(200), Again(VHost, Queue, Tries - 1);
+        Result -> Result
     end
 end,
 
@@ -33,11 +84,13 @@ Repair = fun
         logger:warning("Raft has stopped, the node restarts"),
         {ok, _} = timer:apply_after(3000, erlang, halt, [1]),  % systemd starts it again.
         node_restarts;
-    ({{resource, VHost, queue, Name}, _}) ->
-        Deleted = rabbit_quorum_queue:delete_member(VHost, Name, node()),
-        Added = rabbit_quorum_queue:add_member(VHost, Name, node(), promotable, 10000),
-        logger:warning("Replaced the local member of queue ~ts: ~0p, ~0p", [Name, Deleted, Added]),
-        Name
+    ({{resource, VHost, queue, Queue}, Name, Cause}) ->
+        % A leader with a gap could not commit its own removal.
+        Stopped = ra:stop_server(quorum_queues, {Name, node()}),
+        Deleted = Delete(VHost, Queue, 25),
+        Added = rabbit_quorum_queue:add_member(VHost, Queue, node(), promotable, 10000),
+        logger:warning("Replaced the local member of queue ~ts, ~0p: ~0p", [Queue, Cause, [Stopped, Deleted, Added]]),
+        Queue
 end,
 
 %% A member tries again after 30 s. What has not changed after 40 s does not recover by itself.
