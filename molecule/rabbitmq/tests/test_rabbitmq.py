@@ -388,17 +388,18 @@ def test_a_restart_repairs_another_node_first(on: On) -> None:
 def lead(host: Any) -> None:
     """Make the node's member the leader of the queue."""
     member = f"{{'tandem_{QUEUE}', node()}}"
-    erlang(host, f"{{ok, _, Leader}} = ra:members({member}), ra:transfer_leadership(Leader, {member}).")
-    end = time.monotonic() + 30
+    end = time.monotonic() + 60
     while states(host)[f"tandem_{QUEUE}"] != "leader":
         assert time.monotonic() < end, states(host)
+        erlang(host, f"{{ok, _, Leader}} = ra:members({member}), ra:transfer_leadership(Leader, {member}).")
 
 
 def lose_entries(host: Any) -> None:
-    """Do what a full disk does: the WAL restarts without the queue's newest entries, and the member goes on."""
+    """Do what a full disk does: the WAL restarts without some entries of the queue, and the member goes on."""
     erlang(
         host,
-        f"ets:delete(ra_log_open_mem_tables, ra_directory:uid_of(quorum_queues, 'tandem_{QUEUE}')),"
+        f"Id = ra_directory:uid_of(quorum_queues, 'tandem_{QUEUE}'), Tables = ra_log_open_mem_tables,"
+        " [{Id, _, Last, Table}] = ets:lookup(Tables, Id), ets:insert(Tables, {Id, Last, Last, Table}),"
         " ra_log_wal:force_roll_over(ra_log_wal), timer:sleep(2000),"
         " exit(whereis(ra_log_wal), kill), timer:sleep(1000).",
     )
@@ -412,25 +413,26 @@ def repair(host: Any) -> str:
 
 
 def test_a_leader_with_a_gap_in_its_log_is_replaced_once_the_others_are_whole(on: On) -> None:
-    msk, spb, wit = (on(name) for name in ADDRESSES)
+    spb, wit = on("m-mq-spb"), on("m-mq-wit")
+    member = f"quorum_queues, {{'tandem_{QUEUE}', node()}}"
     for host in (spb, wit):
         said(host, f"systemctl stop {UNIT}-repair.timer {UNIT}-repair")
     try:
-        lead(msk)
+        lead(spb)
         assert repair(spb) == ""  # Its logs are whole now; that must not hide a later gap.
-        assert may(on, "orders.1", do="publish", exchange="order.created") == "ok"
+        for _ in range(2):
+            assert may(on, "orders.1", do="publish", exchange="order.created") == "ok"
         lose_entries(spb)
-        lose_entries(wit)
-        assert repair(spb) == ""
-        erlang(wit, f"ra:stop_server(quorum_queues, {{'tandem_{QUEUE}', node()}}).")
-        assert "[ok,ok,ok]" in repair(wit)
+        erlang(wit, f"ra:stop_server({member}).")
+        assert (repair(spb), repair(wit)) == ("", "")
+        erlang(wit, f"ok = ra:restart_server({member}), timer:sleep(2000).")
         lead(spb)
         assert re.search(rf"{QUEUE}, {{gap,\d+}}: \[ok,ok,ok\]", repair(spb))
     finally:
         for host in (spb, wit):
             said(host, f"systemctl start {UNIT}-repair.timer")
     lead(spb)
-    assert client(spb, "drain", "mail.1", queue=QUEUE) == ["x"]
+    assert client(spb, "drain", "mail.1", queue=QUEUE) == ["x", "x"]
 
 
 def test_a_node_recovers_from_a_full_disk_by_itself(on: On) -> None:

@@ -38,8 +38,8 @@ Gaps = fun(Names) ->
 end,
 
 %% This node's queue members that have stopped or wait for lost entries, with the end of their logs, and those with a
-%% gap. Only those of queues whose other members all work: replacing a member takes a majority. A member that still runs
-%% is kept unless the others' logs are whole: it may have the last copy of an entry.
+%% gap. Only those of queues whose other members all work and have whole logs: replacing a member takes a majority, and
+%% a damaged member may still have the last copy of an entry.
 Damaged = fun() ->
     Nodes = rabbit_nodes:list_running(),
     All = maps:from_list(rabbit_misc:append_rpc_all_nodes(Nodes, rabbit_quorum_queue, all_replica_states, [], 10000)),
@@ -47,19 +47,17 @@ Damaged = fun() ->
     Members = [{amqqueue:get_name(Queue), Name, maps:get(nodes, amqqueue:get_type_state(Queue)) -- [node()]}
                || Queue <- rabbit_amqqueue:list_local_quorum_queues(), {Name, _} <- [amqqueue:get_pid(Queue)]],
     Found = Gaps([Name || {_, Name, _} <- Members]),
-    Damage = fun(Name, Others) ->
-        case {lists:member(State(Name, node()), [stopped, await_condition]), Found} of
-            {true, _} -> [{ends, maps:get(last_index, ra:key_metrics({Name, node()}), none)}];
-            {false, #{Name := Gap}} ->
-                Logs = erpc:multicall(Others, fun() -> Log(Name) end, 120000),
-                [Gap || lists:usort(Logs) =:= [{ok, whole}]];
-            _ -> []
+    Cause = fun(Name) ->
+        case lists:member(State(Name, node()), [stopped, await_condition]) of
+            true -> {ends, maps:get(last_index, ra:key_metrics({Name, node()}), none)};
+            false -> maps:get(Name, Found, none)
         end
     end,
-    [{Queue, Name, Cause}
+    [{Queue, Name, Damage}
      || {Queue, Name, Others} <- Members,
+        {_, _} = Damage <- [Cause(Name)],
         lists:all(fun(Node) -> lists:member(State(Name, Node), [leader, follower]) end, Others),
-        Cause <- Damage(Name, Others)]
+        [Result || Result <- erpc:multicall(Others, fun() -> Log(Name) end, 120000), Result =/= {ok, whole}] =:= []]
 end,
 
 Look = fun() ->
@@ -70,10 +68,10 @@ Look = fun() ->
     end
 end,
 
-%% A leader that was just elected refuses changes until it has committed an entry.
-Delete = fun Again(VHost, Queue, Tries) ->
-    case rabbit_quorum_queue:delete_member(VHost, Queue, node()) of
-        {error, cluster_change_not_permitted} when Tries > 1 -> timer:sleep(200), Again(VHost, Queue, Tries - 1);
+%% A leader refuses a change of members until it has committed its election, or the previous change.
+Change = fun Again(Call, Tries) ->
+    case Call() of
+        {error, cluster_change_not_permitted} when Tries > 1 -> timer:sleep(200), Again(Call, Tries - 1);
         Result -> Result
     end
 end,
@@ -87,8 +85,8 @@ Repair = fun
     ({{resource, VHost, queue, Queue}, Name, Cause}) ->
         % A leader with a gap could not commit its own removal.
         Stopped = ra:stop_server(quorum_queues, {Name, node()}),
-        Deleted = Delete(VHost, Queue, 25),
-        Added = rabbit_quorum_queue:add_member(VHost, Queue, node(), promotable, 10000),
+        Deleted = Change(fun() -> rabbit_quorum_queue:delete_member(VHost, Queue, node()) end, 25),
+        Added = Change(fun() -> rabbit_quorum_queue:add_member(VHost, Queue, node(), promotable, 10000) end, 25),
         logger:warning("Replaced the local member of queue ~ts, ~0p: ~0p", [Queue, Cause, [Stopped, Deleted, Added]]),
         Queue
 end,
