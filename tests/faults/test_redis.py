@@ -11,6 +11,7 @@ from tests.support.cluster import undo_faults
 from tests.support.disk import FILL_DISK
 from tests.support.faults import switch_over
 from tests.support.hosts import DATACENTERS, WITNESS, site
+from tests.support.orderstate import wait_members
 
 UNIT = f"tandem-redis@{redis.NAME}"
 FILES = f"/var/lib/tandem-redis/{redis.NAME}/appendonlydir"
@@ -89,6 +90,8 @@ def pytest_generate_tests(metafunc):
 def deployed(lab, logs):
     redis.deploy({redis.NAME: redis.ENTRY}, logs / "redis-added.log")
     yield
+    # The full disk can damage RabbitMQ too. Its repair may take two runs: a restart, then the queues.
+    wait_members(lab, 600)
     redis.deploy({}, logs / "redis-removed.log")
 
 

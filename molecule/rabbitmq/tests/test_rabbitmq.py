@@ -32,6 +32,7 @@ NODES = [f"rabbit@{name}.tandem.test" for name in ADDRESSES]
 HOSTS = [f"{name}.tandem.test" for name in ADDRESSES]
 UNIT = "tandem-rabbitmq"
 QUEUE = "mail:order.created"
+MEMBER = f"{{'tandem_{QUEUE}', node()}}"  # of that queue on a node, in Erlang
 TLS = "/etc/tandem/tls"
 
 On = Callable[[str], Any]
@@ -377,7 +378,7 @@ def wait_for_members(on: On, name: str, timeout_s: float = 420) -> None:
 def test_a_restart_repairs_another_node_first(on: On) -> None:
     """A member has stopped there, as after a full disk that has left a gap in its log."""
     assert may(on, "orders.1", do="publish", exchange="order.created") == "ok"
-    erlang(on("m-mq-spb"), f"ra:stop_server(quorum_queues, {{'tandem_{QUEUE}', node()}}).")
+    erlang(on("m-mq-spb"), f"ra:stop_server(quorum_queues, {MEMBER}).")
     assert f"tandem_{QUEUE}" not in states(on("m-mq-spb"))
     play("nodes.yml", "--limit=m-mq-msk", rabbitmq_restart=True)
     wait_for_members(on, "m-mq-spb", 20)
@@ -387,11 +388,10 @@ def test_a_restart_repairs_another_node_first(on: On) -> None:
 
 def lead(host: Any) -> None:
     """Make the node's member the leader of the queue."""
-    member = f"{{'tandem_{QUEUE}', node()}}"
     end = time.monotonic() + 60
     while states(host)[f"tandem_{QUEUE}"] != "leader":
         assert time.monotonic() < end, states(host)
-        erlang(host, f"{{ok, _, Leader}} = ra:members({member}), ra:transfer_leadership(Leader, {member}).")
+        erlang(host, f"{{ok, _, Leader}} = ra:members({MEMBER}), ra:transfer_leadership(Leader, {MEMBER}).")
 
 
 def lose_entries(host: Any) -> None:
@@ -405,34 +405,77 @@ def lose_entries(host: Any) -> None:
     )
 
 
+@contextlib.contextmanager
+def repair_by_hand(*hosts: Any) -> Iterator[None]:
+    """Keep the timers from repairing these nodes."""
+    for host in hosts:
+        said(host, f"systemctl stop {UNIT}-repair.timer {UNIT}-repair")
+    try:
+        yield
+    finally:
+        for host in hosts:
+            said(host, f"systemctl start {UNIT}-repair.timer")
+
+
 def repair(host: Any) -> str:
-    """Run the repair; what it replaced."""
+    """Run the repair; what it did."""
     cursor = said(host, "journalctl -n 0 -q --show-cursor").removeprefix("-- cursor: ").strip()
     said(host, f"systemctl start {UNIT}-repair; sleep 1")
-    return str(host.run(f"journalctl -u {UNIT} -q -o cat -g Replaced --after-cursor=%s", cursor).stdout)
+    done = f"journalctl -u {UNIT} -q -o cat -g 'Replaced|node restarts' --after-cursor=%s"
+    return str(host.run(done, cursor).stdout)
 
 
 def test_a_leader_with_a_gap_in_its_log_is_replaced_once_the_others_are_whole(on: On) -> None:
     spb, wit = on("m-mq-spb"), on("m-mq-wit")
-    member = f"quorum_queues, {{'tandem_{QUEUE}', node()}}"
-    for host in (spb, wit):
-        said(host, f"systemctl stop {UNIT}-repair.timer {UNIT}-repair")
-    try:
+    with repair_by_hand(spb, wit):
         lead(spb)
         assert repair(spb) == ""  # Its logs are whole now; that must not hide a later gap.
         for _ in range(2):
             assert may(on, "orders.1", do="publish", exchange="order.created") == "ok"
         lose_entries(spb)
-        erlang(wit, f"ra:stop_server({member}).")
+        erlang(wit, f"ra:stop_server(quorum_queues, {MEMBER}).")
         assert (repair(spb), repair(wit)) == ("", "")
-        erlang(wit, f"ok = ra:restart_server({member}), timer:sleep(2000).")
+        erlang(wit, f"ok = ra:restart_server(quorum_queues, {MEMBER}), timer:sleep(2000).")
         lead(spb)
         assert re.search(rf"{QUEUE}, {{gap,\d+}}: \[ok,ok,ok\]", repair(spb))
-    finally:
-        for host in (spb, wit):
-            said(host, f"systemctl start {UNIT}-repair.timer")
     lead(spb)
     assert client(spb, "drain", "mail.1", queue=QUEUE) == ["x", "x"]
+
+
+def wait_for_restart(on: On, name: str) -> None:
+    """Wait until the node, which its repair has just told to restart, works again."""
+    time.sleep(5)
+    said(on(name), f"timeout 120 systemctl start {UNIT}")
+    wait_for_members(on, name, 60)
+
+
+def test_a_node_whose_metadata_store_has_stopped_restarts_once_the_others_work(on: On) -> None:
+    spb, wit = on("m-mq-spb"), on("m-mq-wit")
+    with repair_by_hand(spb, wit):
+        erlang(wit, f"ra:stop_server(quorum_queues, {MEMBER}).")
+        erlang(spb, "ra:stop_server(coordination, {rabbitmq_metadata, node()}).")
+        assert repair(spb) == ""
+        erlang(wit, f"ok = ra:restart_server(quorum_queues, {MEMBER}), timer:sleep(2000).")
+        assert "The metadata store has lost entries" in repair(spb)
+        wait_for_restart(on, "m-mq-spb")
+
+
+def test_a_starting_node_whose_metadata_store_waits_for_lost_entries_restarts(on: On) -> None:
+    name = next(name for name in ADDRESSES if states(on(name))["rabbitmq_metadata"] == "follower")
+    host = on(name)
+    with repair_by_hand(host):
+        # As if the disk had filled up during the start: the member lacks the entry that the leader continues from.
+        erlang(
+            host,
+            'rabbit_runtime_parameters:set_global(probe, 1, <<"test">>), timer:sleep(1000),'
+            " Id = ra_directory:uid_of(coordination, rabbitmq_metadata), Tables = ra_coordination_log_open_mem_tables,"
+            " [{Id, _, Last, Table}] = ets:lookup(Tables, Id), ets:insert(Tables, {Id, Last + 1, Last, Table}),"
+            ' spawn(fun() -> rabbit_runtime_parameters:clear_global(probe, <<"test">>) end), timer:sleep(2000),'
+            " rabbit_boot_state:set(booting).",
+        )
+        assert states(host)["rabbitmq_metadata"] == "await_condition"
+        assert "The metadata store has lost entries" in repair(host)
+        wait_for_restart(on, name)
 
 
 def test_a_node_recovers_from_a_full_disk_by_itself(on: On) -> None:
@@ -451,6 +494,13 @@ def test_all_nodes_come_back_after_a_loss_of_power(on: On) -> None:
     assert may(on, "orders.1", do="publish", exchange="order.created") == "ok"
     for name in ADDRESSES:
         said(on(name), f"systemctl kill -s KILL {UNIT}; systemctl stop {UNIT}")
+    # The repair looks at a node that waits for a majority, and leaves it alone.
+    first = on("m-mq-msk")
+    said(first, f"systemctl start --no-block {UNIT}")
+    said(first, "timeout 60 sh -c 'until rabbitmqctl --silent ping; do sleep 1; done'")
+    assert repair(first) == ""
+    assert "Finished" in said(first, f"journalctl -u {UNIT}-repair -o cat -n 2")
+    assert said(first, f"systemctl show -P ActiveState {UNIT}").strip() == "activating"
     play("nodes.yml")
     assert client(on("m-mq-wit"), "drain", "mail.1", queue=QUEUE) == ["x"]
 

@@ -20,7 +20,7 @@ Log = fun(Name) ->
         {Result, Finished} = Read(Last, Opened),
         ra_log_reader:close(Finished),
         Result
-    catch _:_ -> unknown
+    catch _:_ -> unknown  % The member has stopped, or a snapshot has removed a file. The next run reads again.
     end
 end,
 
@@ -37,15 +37,47 @@ Gaps = fun(Names) ->
     end
 end,
 
+%% Asks these nodes for their Raft members. Returns a function that gives the state of a member by its name and node.
+States = fun(Nodes) ->
+    All = maps:from_list(rabbit_misc:append_rpc_all_nodes(Nodes, rabbit_quorum_queue, all_replica_states, [], 10000)),
+    fun(Name, Node) -> maps:get(Name, maps:get(Node, All, #{}), stopped) end
+end,
+
+Work = fun(State, Name, Nodes) ->
+    lists:all(fun(Node) -> lists:member(State(Name, Node), [leader, follower]) end, Nodes)
+end,
+
+%% All queues, each with the name and the nodes of its members.
+Queues = fun() ->
+    [{amqqueue:get_name(Queue), Name, maps:get(nodes, amqqueue:get_type_state(Queue))}
+     || Queue <- rabbit_amqqueue:list_by_type(rabbit_quorum_queue), {Name, _} <- [amqqueue:get_pid(Queue)]]
+end,
+
+%% Whether all members of the metadata store and of the queues work, apart from those of one node.
+OthersWork = fun(Node) ->
+    Others = rabbit_nodes:list_members() -- [Node],
+    State = States(Others),
+    Others =/= [] andalso Work(State, rabbitmq_metadata, Others)
+        andalso lists:all(fun({_, Name, Nodes}) -> Work(State, Name, Nodes -- [Node]) end, Queues())
+end,
+
+%% This node's member of the metadata store, with the end of its log, if it has stopped or waits for lost entries. A
+%% node that starts then never finishes, and holds up other nodes that start. Only if another node says that all other
+%% members work: after its restart, this node may have to join the cluster again.
+Metadata = fun() ->
+    Node = node(),
+    #{state := State} = Metrics = ra:key_metrics({rabbitmq_metadata, Node}),
+    [{metadata, maps:get(last_index, Metrics, none)}
+     || lists:member(State, [noproc, await_condition]),
+        lists:member({ok, true}, erpc:multicall(nodes(), fun() -> OthersWork(Node) end, 20000))]
+end,
+
 %% This node's queue members that have stopped or wait for lost entries, with the end of their logs, and those with a
 %% gap. Only those of queues whose other members all work and have whole logs: replacing a member takes a majority, and
 %% a damaged member may still have the last copy of an entry.
 Damaged = fun() ->
-    Nodes = rabbit_nodes:list_running(),
-    All = maps:from_list(rabbit_misc:append_rpc_all_nodes(Nodes, rabbit_quorum_queue, all_replica_states, [], 10000)),
-    State = fun(Name, Node) -> maps:get(Name, maps:get(Node, All, #{}), stopped) end,
-    Members = [{amqqueue:get_name(Queue), Name, maps:get(nodes, amqqueue:get_type_state(Queue)) -- [node()]}
-               || Queue <- rabbit_amqqueue:list_local_quorum_queues(), {Name, _} <- [amqqueue:get_pid(Queue)]],
+    State = States(rabbit_nodes:list_running()),
+    Members = [{Queue, Name, Nodes -- [node()]} || {Queue, Name, Nodes} <- Queues(), lists:member(node(), Nodes)],
     Found = Gaps([Name || {_, Name, _} <- Members]),
     Cause = fun(Name) ->
         case lists:member(State(Name, node()), [stopped, await_condition]) of
@@ -56,14 +88,16 @@ Damaged = fun() ->
     [{Queue, Name, Damage}
      || {Queue, Name, Others} <- Members,
         {_, _} = Damage <- [Cause(Name)],
-        lists:all(fun(Node) -> lists:member(State(Name, Node), [leader, follower]) end, Others),
+        Work(State, Name, Others),
         [Result || Result <- erpc:multicall(Others, fun() -> Log(Name) end, 120000), Result =/= {ok, whole}] =:= []]
 end,
 
 Look = fun() ->
-    case {rabbit:is_running(), rabbit_alarm:get_local_alarms(), rabbit_ra_systems:are_running()} of
-        {true, [], true} -> Damaged();
+    % Early in its start, the node has no process for alarms.
+    case {rabbit:is_running(), catch rabbit_alarm:get_local_alarms(), rabbit_ra_systems:are_running()} of
+        {true, [], true} -> case Metadata() of [] -> Damaged(); Lost -> Lost end;
         {true, [], false} -> [raft];
+        {false, [], true} -> Metadata();
         _ -> []  % The node starts or stops, or its disk is still full.
     end
 end,
@@ -76,12 +110,15 @@ Change = fun Again(Call, Tries) ->
     end
 end,
 
+Restart = fun(Cause) ->
+    logger:warning("~s, the node restarts", [Cause]),
+    {ok, _} = timer:apply_after(3000, erlang, halt, [1]),  % systemd starts it again.
+    node_restarts
+end,
+
 Repair = fun
-    (raft) ->
-        % No queue has a working member here, so none can lose its majority.
-        logger:warning("Raft has stopped, the node restarts"),
-        {ok, _} = timer:apply_after(3000, erlang, halt, [1]),  % systemd starts it again.
-        node_restarts;
+    (raft) -> Restart("Raft has stopped");  % No queue has a working member here, so none can lose its majority.
+    ({metadata, _}) -> Restart("The metadata store has lost entries");
     ({{resource, VHost, queue, Queue}, Name, Cause}) ->
         % A leader with a gap could not commit its own removal.
         Stopped = ra:stop_server(quorum_queues, {Name, node()}),
