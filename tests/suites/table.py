@@ -9,6 +9,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 PRODUCT = ("roles/", "plugins/", "playbooks/", "src/", "meta/", "site.yml")
 ROLES = sorted(path.parent.name for path in ROOT.glob("molecule/*/converge.yml"))
+HOST_FAULTS, REDIS_FAULTS = "tests/faults/test_faults.py", "tests/faults/test_redis.py"
 
 
 class Needs(IntEnum):
@@ -55,6 +56,13 @@ def end_to_end(file: str, words: str, needs: Needs = Needs.SHOP, paths: tuple[st
     path = f"tests/e2e/test_{file}.py"
     command = ("pytest", path, "-v", "-s", *(["--keep-lab"] if needs else []))
     return Suite(f"e2e-{file[2:].replace('_', '-')}", command, (path, *paths), tuple(words.split()), needs)
+
+
+def faults(name: str, path: str, *options: str) -> Suite:
+    """Return a part of `make faults`, with one round. A part that fails is repeated without the others."""
+    command = ("pytest", path, *options, "-v", "-s", "--rounds=1")
+    words = ("timeout", "postgres", "rabbitmq", "redis", "haproxy")
+    return Suite(name, command, (path, "tests/faults/conftest.py"), words, Needs.OBSERVED)
 
 
 def role(name: str) -> Suite:
@@ -165,13 +173,9 @@ SUITES = (
     target("cdn", "cdn cache_purge roles/nginx", Needs.SHOP),
     target("console", "console store_queries dashboards channel", Needs.OBSERVED),
     target("observe", "prometheus alert grafana logs journal exporter", Needs.OBSERVED, "observability"),
-    Suite(
-        "faults",
-        ("make", "faults", "ROUNDS=1"),
-        ("tests/faults/",),
-        ("timeout", "postgres", "rabbitmq", "redis", "haproxy"),
-        Needs.OBSERVED,
-    ),
+    faults("faults", HOST_FAULTS),
+    faults("faults-redis", REDIS_FAULTS),
+    faults("faults-other", "tests/faults/", f"--ignore={HOST_FAULTS}", f"--ignore={REDIS_FAULTS}"),
     target(
         "replace",
         "postgres redis pgbackrest backup_copy restore remove_host replace_ updates",
