@@ -237,7 +237,10 @@ def queues(on: On) -> set[str]:
 def test_a_queue_that_holds_messages_stays_and_the_run_says_so(on: On) -> None:
     assert may(on, "orders.1", do="publish", exchange="order.created") == "ok"
     predicted = play("objects.yml", "--check", "--diff", **less())
-    told = play("objects.yml", **less())
+    # The API counts the retry of the test before for some seconds more, and its queue stays for that long.
+    end = time.monotonic() + 30
+    while "messages will return" in (told := play("objects.yml", **less())):
+        assert time.monotonic() < end, told
     for output in (predicted, told):
         assert "because: it holds 1 messages" in output
         assert f"rabbitmqctl delete_queue --vhost tandem '{QUEUE}'" in output
@@ -252,7 +255,8 @@ def test_a_queue_that_holds_messages_stays_and_the_run_says_so(on: On) -> None:
     assert f"order.created\t{QUEUE}" not in bindings
     # Its user is gone with the catalog's entry.
     assert "mail.1" not in said(on("m-mq-msk"), "rabbitmqctl --silent list_users")
-    assert "changed=0" in play("objects.yml", **less())
+    again = play("objects.yml", "--diff", **less())
+    assert "changed=0" in again, again
 
 
 def test_everything_comes_back_with_the_catalog(on: On) -> None:
