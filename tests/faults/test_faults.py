@@ -24,7 +24,9 @@ def failed_archiving_at_shutdown(lab, host, since):
 def pytest_generate_tests(metafunc):
     # All faults in turn, so that the pause is rarely needed.
     rounds = range(1, metafunc.config.getoption("--rounds") + 1)
-    cases = [(name, number) for number in rounds for name in FAULTS]
+    # Full disks first: the other faults then meet the queue members that the repair has replaced.
+    names = sorted(FAULTS, key=lambda name: not name.startswith("full-disk"))
+    cases = [(name, number) for number in rounds for name in names]
     metafunc.parametrize(("name", "number"), cases, ids=[f"{name}-{number}" for name, number in cases])
 
 

@@ -92,7 +92,7 @@ def missing_members(lab: Lab) -> dict[str, str]:
 
 
 def wait_members(lab: Lab, timeout: float = 420) -> None:
-    """Wait until every queue has a working member on each node; nodes repair themselves within five minutes."""
+    """Wait until every queue has a working member on each node; one repair may begin three minutes from now."""
     end = time.monotonic() + timeout
     while set((missing := missing_members(lab)).values()) != {"0"}:
         assert time.monotonic() < end, f"queues lack members after {timeout:.0f} s: {missing}"

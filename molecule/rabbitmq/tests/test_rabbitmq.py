@@ -449,8 +449,27 @@ def test_a_leader_with_a_gap_in_its_log_is_replaced_once_the_others_are_whole(on
 def wait_for_restart(on: On, name: str) -> None:
     """Wait until the node, which its repair has just told to restart, works again."""
     time.sleep(5)
-    said(on(name), f"timeout 120 systemctl start {UNIT}")
+    said(on(name), f"timeout 120 sh -c 'until systemctl --quiet is-active {UNIT}; do sleep 1; done'")
     wait_for_members(on, name, 60)
+
+
+@pytest.mark.parametrize("boot_state", ["ready", "booting"])
+def test_a_node_without_its_wal_restarts_although_the_supervisor_of_raft_hangs(
+    on: On, boot_state: str
+) -> None:
+    host = on("m-mq-spb")
+    with repair_by_hand(host):
+        erlang(host, "sys:suspend(ra_systems_sup).")
+        if boot_state == "ready":
+            assert repair(host) == ""  # The members still work.
+        erlang(
+            host,
+            "{dictionary, Facts} = process_info(whereis(ra_log_wal), dictionary),"
+            " [Supervisor | _] = proplists:get_value('$ancestors', Facts),"
+            f" ok = supervisor:terminate_child(Supervisor, ra_log_wal), rabbit_boot_state:set({boot_state}).",
+        )
+        assert "Raft has stopped" in repair(host)
+        wait_for_restart(on, "m-mq-spb")
 
 
 def test_a_node_whose_metadata_store_has_stopped_restarts_once_the_others_work(on: On) -> None:

@@ -92,13 +92,21 @@ Damaged = fun() ->
         [Result || Result <- erpc:multicall(Others, fun() -> Log(Name) end, 120000), Result =/= {ok, whole}] =:= []]
 end,
 
+%% Whether Raft runs: true, false, or an error if its supervisor does not answer. A WAL that stops while Raft starts
+%% again can block the supervisor for good, so the WALs are looked up first.
+Raft = fun() ->
+    HasWal = fun(#{names := #{wal := Wal}}) -> is_pid(whereis(Wal)); (undefined) -> false end,
+    lists:all(HasWal, [ra_system:fetch(System) || System <- [quorum_queues, coordination]])
+        andalso (catch erpc:call(node(), rabbit_ra_systems, are_running, [], 10000))
+end,
+
 Look = fun() ->
     % Early in its start, the node has no process for alarms.
-    case {rabbit:is_running(), catch rabbit_alarm:get_local_alarms(), rabbit_ra_systems:are_running()} of
+    case {rabbit:is_running(), catch rabbit_alarm:get_local_alarms(), Raft()} of
         {true, [], true} -> case Metadata() of [] -> Damaged(); Lost -> Lost end;
-        {true, [], false} -> [raft];
         {false, [], true} -> Metadata();
-        _ -> []  % The node starts or stops, or its disk is still full.
+        {_, [], false} -> [raft];
+        _ -> []  % The node or Raft starts or stops, or the disk is still full.
     end
 end,
 
