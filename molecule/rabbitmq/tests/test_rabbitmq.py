@@ -464,8 +464,7 @@ def test_a_node_without_its_wal_restarts_although_the_supervisor_of_raft_hangs(
             assert repair(host) == ""  # The members still work.
         erlang(
             host,
-            "{dictionary, Facts} = process_info(whereis(ra_log_wal), dictionary),"
-            " [Supervisor | _] = proplists:get_value('$ancestors', Facts),"
+            "{parent, Supervisor} = process_info(whereis(ra_log_wal), parent),"
             f" ok = supervisor:terminate_child(Supervisor, ra_log_wal), rabbit_boot_state:set({boot_state}).",
         )
         assert "Raft has stopped" in repair(host)
