@@ -49,6 +49,10 @@ def small_limits(lab):
 
 def leave_behind(lab, _leader, _follower):
     """Power the host off, and write on the other one until it has removed WAL that the host needs."""
+    if sender := psql(lab, HOST, "select pid from pg_stat_replication limit 1"):
+        # A primary dies with WAL that nobody else has.
+        lab.run(HOST, ["kill", "-STOP", sender], check=True)
+        psql(lab, HOST, "select pg_logical_emit_message(false, 'fault', '', flush => true)")
     lab.kill(HOST)
     end = time.monotonic() + 180
     leader = next(host for host in DATA_HOSTS if host != HOST)

@@ -121,6 +121,8 @@ class Server:
 
     def start(self):
         """Start pg_autoctl, as the unit does."""
+        # The nodes share the runtime directory. That of a host is empty after a boot.
+        (FOLDER / "runtime/not-streaming").unlink(missing_ok=True)
         with (FOLDER / f"{self.name}.log").open("a") as log:
             command = ["pg_autoctl", "run", "--pgdata", str(self.data)]
             environment = ENVIRONMENT | {"PGBACKREST_PG1_PATH": str(self.data)}

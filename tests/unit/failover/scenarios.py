@@ -41,22 +41,19 @@ def old_primary_returns_after_its_wal_was_removed():
     """It also has writes that nobody else has. The new primary keeps 2 MiB of WAL for it, and the backups have all."""
     cluster = Cluster("max_slot_wal_keep_size = 2MB")
     msk, spb = cluster.nodes
-    ((receiver,),) = spb.ask("select pid from pg_stat_wal_receiver")
-    os.kill(receiver, signal.SIGSTOP)
-    writing = msk.connect()
-    writing.cursor().execute(
-        "begin; create table lost as select repeat('x', 500) from generate_series(1, 500)"
-    )
-    msk.ask("checkpoint")
+    ((sender,),) = msk.ask("select pid from pg_stat_replication")
+    os.kill(sender, signal.SIGSTOP)
+    msk.ask("set synchronous_commit = local; create table lost as select 1")
     msk.kill()
-    os.kill(receiver, signal.SIGTERM)
-    os.kill(receiver, signal.SIGCONT)
     cluster.wait_states("(demoted)", "wait_primary")
+    ((first,),) = spb.ask("select pg_walfile_name(pg_current_wal_lsn())")
     spb.ask("create table orders (number int)")
     for number in range(8):
         spb.ask("insert into orders values (%s)", number)
         spb.ask("select pg_switch_wal()")
-    spb.ask("checkpoint")
+    # The file in which the timelines diverge stays until it is archived, and pg_rewind would copy it.
+    kept = "checkpoint; select name from pg_ls_waldir() where name = %s"
+    cluster.wait("the removal of the WAL", lambda: not spb.ask(kept, first))
     slot = "select wal_status from pg_replication_slots"
     assert spb.ask(slot) == [("lost",)]
     msk.start()
