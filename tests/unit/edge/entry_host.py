@@ -324,10 +324,11 @@ def router_log():
 def logged():
     """Return an entry of NGINX, the names of a response's headers, and the paths that the router logs."""
     journal = router_log()
-    for path in ("/reports/page?through=nginx", "/chat/crash"):
+    # No other request has the first path: each worker of NGINX buffers its entries, so the log is not in order.
+    for method, path in (("GET", "/reports/logged?through=nginx"), ("POST", "/chat/crash")):
         connection = http.client.HTTPSConnection(ADDRESSES["nginx"], 443)
         connection.sock = connect("nginx")
-        connection.request("GET" if "page" in path else "POST", path, headers={"Host": "shop.example.org"})
+        connection.request(method, path, headers={"Host": "shop.example.org"})
         answer = connection.getresponse()
         answer.read()
     direct = http.client.HTTPConnection("127.0.0.1", 8080)
@@ -339,7 +340,7 @@ def logged():
         entries.append(journal.recv(8192).decode())
     time.sleep(1.5)  # NGINX writes its log once a second
     lines = [json.loads(line) for line in Path("/var/log/nginx/access.log").read_text().splitlines()]
-    entry = next(line for line in reversed(lines) if line["path"] == "/reports/page")
+    (entry,) = (line for line in lines if line["path"] == "/reports/logged")
     routed = [json.loads(text[text.index("{") :]) for text in entries if '"router"' in text]
     return {"nginx": entry, "headers": list(answer.headers), "router": [item["path"] for item in routed]}
 
