@@ -89,24 +89,29 @@ def configurations(**changes):
     return texts
 
 
-@pytest.fixture(scope="module")
-def results(tmp_path_factory):
-    """What happened to the requests; all are sent at once, to save time."""
-    folder = tmp_path_factory.mktemp("entry")
-    for name, text in configurations().items():
-        (folder / name).write_text(text)
+def run_in_sandbox(program, folder):
+    """Run a program with the packages of a host and a network of its own; return the JSON that it prints."""
     command = [
         *("bwrap", "--overlay-src", str(host_packages.ensure()), "--tmp-overlay", "/"),
         *("--dev", "/dev", "--proc", "/proc", "--unshare-net", "--unshare-pid", "--cap-add", "ALL"),
         *("--die-with-parent", "--clearenv", "--setenv", "PATH", "/usr/sbin:/usr/bin"),
         *("--bind", str(folder), FOLDER),
         *("--ro-bind", str(ROOT / "plugins/module_utils/services"), "/run/library/platform_services"),
-        *("--ro-bind", str(Path(__file__).with_name("entry_host.py")), "/run/entry_host.py"),
-        *("python3", "-B", "/run/entry_host.py", FOLDER),
+        *("--ro-bind", str(program), "/run/program.py"),
+        *("python3", "-B", "/run/program.py", FOLDER),
     ]
     done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=300)
     assert done.returncode == 0, done.stderr[-4000:]
     return json.loads(done.stdout)
+
+
+@pytest.fixture(scope="module")
+def results(tmp_path_factory):
+    """What happened to the requests; all are sent at once, to save time."""
+    folder = tmp_path_factory.mktemp("entry")
+    for name, text in configurations().items():
+        (folder / name).write_text(text)
+    return run_in_sandbox(Path(__file__).with_name("entry_host.py"), folder)
 
 
 @pytest.mark.parametrize("name", ["nginx", "haproxy", "http2", "cached", "call"])
