@@ -11,20 +11,17 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
+sys.path.insert(0, "/run/library")
+from platform_services.haproxy import Haproxy, HaproxyError
+
 NODE = ("127.0.0.3", 5432)
-
-
-def ask(command):
-    with socket.socket(socket.AF_UNIX) as admin:
-        admin.connect("/run/haproxy/admin.sock")
-        admin.sendall(f"{command}\n".encode())
-        return admin.makefile().read()
+ask = Haproxy().ask
 
 
 def wait_for(condition):
     end = time.time() + 30
     while True:
-        with suppress(OSError):
+        with suppress(HaproxyError):
             if condition():
                 return
         assert time.time() < end, ask("show sess")

@@ -9,8 +9,8 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
+from tests.support.host_sandbox import on_host
 from tests.unit.derive.conftest import Case
-from tools import host_packages
 
 ROOT = Path(__file__).resolve().parents[3]
 FOLDER = "/run/entry"
@@ -91,15 +91,14 @@ def configurations(**changes):
 
 def run_in_sandbox(program, folder):
     """Run a program with the packages of a host and a network of its own; return the JSON that it prints."""
-    command = [
-        *("bwrap", "--overlay-src", str(host_packages.ensure()), "--tmp-overlay", "/"),
-        *("--dev", "/dev", "--proc", "/proc", "--unshare-net", "--unshare-pid", "--cap-add", "ALL"),
-        *("--die-with-parent", "--clearenv", "--setenv", "PATH", "/usr/sbin:/usr/bin"),
+    command = on_host(
+        folder,
+        *("--clearenv", "--setenv", "PATH", "/usr/sbin:/usr/bin"),
         *("--bind", str(folder), FOLDER),
         *("--ro-bind", str(ROOT / "plugins/module_utils/services"), "/run/library/platform_services"),
         *("--ro-bind", str(program), "/run/program.py"),
         *("python3", "-B", "/run/program.py", FOLDER),
-    ]
+    )
     done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=300)
     assert done.returncode == 0, done.stderr[-4000:]
     return json.loads(done.stdout)
