@@ -92,6 +92,8 @@ argument_specs:
         type: int
         default: 30
       certificates_reload_units:
-        description: Units that use an item, by its name. Running units are reloaded when it changes.
+        description: >-
+          Units that use an item, by its name. Running units are reloaded when it changes. If a reload fails, each later run
+          reloads all of them, until that succeeds. To correct a unit's configuration first, deploy with the tag of its component.
         type: dict
         default: {}

@@ -18,6 +18,9 @@
   tandem.platform.files:
     directories: "{{ __certificates_entries.directories }}"
     files: "{{ __certificates_entries.files }}"
+    absent:
+      - path: "{{ __certificates_reload_marker }}"
+        notify: [Reload services that use the certificates]
   vars:
     # Check mode has issued nothing.
     __certificates_pending: "{{ certificates_signed if ansible_check_mode else {'issued': {}, 'authority': ''} }}"
@@ -25,3 +28,12 @@
       {{ certificates_items | tandem.platform.certificate_entries(
            certificates_directory, inventory_hostname, __certificates_pending.issued | list, __certificates_pending.authority != '') }}
   register: __certificates_placed
+
+# Not in the handler: an earlier handler can fail.
+- name: Record that a reload is pending
+  tandem.platform.files:
+    files:
+      - path: "{{ __certificates_reload_marker }}"
+        content: ""
+        notify: [Reload services that use the certificates]
+  when: __certificates_placed.changed_paths | length > 0 and not ansible_check_mode
