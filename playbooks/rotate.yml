@@ -34,14 +34,8 @@
   hosts: platform:!unreachable
   gather_facts: false
   tasks:
-    - name: Check that the deployment has succeeded on all hosts
-      ansible.builtin.assert:
-        that: ansible_play_hosts_all | difference(ansible_play_hosts) | length == 0
-        fail_msg: >-
-          The deployment has failed on {{ ansible_play_hosts_all | difference(ansible_play_hosts) | join(', ') }}, so the secrets stay as
-          they are. Next: correct the error above, and run the same command again.
-        quiet: true
-      run_once: true
+    - name: Check that no host has failed
+      ansible.builtin.import_tasks: tasks/failed_hosts.yml
 
     - name: Do the next step
       tandem.platform.secret_rotation:

@@ -31,6 +31,14 @@
         rolespec_validate: false
       when: inventory_hostname in database_hosts
 
+# Without the primary's host, the others would get passwords that the database does not know.
+- name: Check that no host has failed
+  hosts: platform:!unreachable:!settled_postgres
+  gather_facts: false
+  tasks:
+    - name: Check that no host has failed
+      ansible.builtin.import_tasks: ../tasks/failed_hosts.yml
+
 - name: Deploy pgBackRest
   import_playbook: pgbackrest.yml
   tags: [pgbackrest]

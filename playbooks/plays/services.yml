@@ -6,6 +6,10 @@
   hosts: platform:!unreachable:!settled_services
   gather_facts: false
   tasks:
+    # A failed host may be the one that migrates a database, or creates the users of RabbitMQ.
+    - name: Check that no host has failed
+      ansible.builtin.import_tasks: ../tasks/failed_hosts.yml
+
     - name: Find the hosts that run services
       ansible.builtin.group_by:
         key: "{{ 'service_hosts' if names | intersect(deploy_services | default(platform.catalog_services)) else 'service_free' }}"

@@ -141,6 +141,7 @@ SUITES = (
         "4_verbs", "verbs service_status service_logs service_command playbooks/service.yml maintenance"
     ),
     end_to_end("5_drift", "placing files.py units.py known_state sections channel"),
+    end_to_end("5_failed_host", "failed_hosts roles/certificates/"),
     end_to_end("5_new_key", "catalog/key.py catalog/service.py process.j2"),
     end_to_end("5_one_entry", "cleanup"),
     end_to_end("5_ports", "firewall components/"),
