@@ -126,15 +126,25 @@ class Switchover:
         except host.HostError as error:
             said = str(error)
 
-        def over() -> str | None:
+        def successor() -> str | None:
             chief = cluster.leader(self.nodes())
-            return chief.name if chief is not None and chief.name != before and not self.refusals() else None
+            return chief.name if chief is not None and chief.name != before else None
 
-        after = host.wait_for(over, self.module.params["timeout"])
+        def over() -> str | None:
+            name = successor()
+            return name if name and not self.refusals() else None
+
+        timeout_s = self.module.params["timeout"]
+        after = host.wait_for(over, timeout_s)
         if after is None:
-            self.module.fail_json(
-                msg=f"No switchover within {self.module.params['timeout']} s ({said}): {'; '.join(self.refusals())}"
-            )
+            problems = "; ".join(self.refusals())
+            if name := successor():
+                self.module.fail_json(
+                    changed=True,
+                    msg=f"{name} is the primary, but {before} is not its standby after {timeout_s} s: {problems}. "
+                    "Do not repeat the switchover. Next: tandem status",
+                )
+            self.module.fail_json(msg=f"No switchover within {timeout_s} s ({said}): {problems}")
         return str(after)
 
 

@@ -6,6 +6,7 @@
     tls: "{{ __postgres_tls }}"
     nodes: "{{ postgres_nodes | map(attribute='name') | list }}"
     to: "{{ postgres_switchover_to }}"
+    timeout: "{{ postgres_settle_timeout }}"
   register: __postgres_switchover
 
 - name: Report the result
