@@ -425,7 +425,7 @@ def repair(host: Any) -> str:
     """Run the repair; what it did."""
     cursor = said(host, "journalctl -n 0 -q --show-cursor").removeprefix("-- cursor: ").strip()
     said(host, f"systemctl start {UNIT}-repair; sleep 1")
-    done = f"journalctl -u {UNIT} -q -o cat -g 'Replaced|node restarts' --after-cursor=%s"
+    done = f"journalctl -u {UNIT} -q -o cat -g 'Replaced|Slowed down|node restarts' --after-cursor=%s"
     return str(host.run(done, cursor).stdout)
 
 
@@ -444,6 +444,34 @@ def test_a_leader_with_a_gap_in_its_log_is_replaced_once_the_others_are_whole(on
         assert re.search(rf"{QUEUE}, {{gap,\d+}}: \[ok,ok,ok\]", repair(spb))
     lead(spb)
     assert client(spb, "drain", "mail.1", queue=QUEUE) == ["x", "x"]
+
+
+def vote_slowly(host: Any) -> None:
+    """Delay the member's first vote, and each one behind which others wait, beyond the election timeout of 1.1 s."""
+    erlang(
+        host,
+        "IsVote = fun({'$gen_call', _, Call}) when element(1, Call) =:= request_vote_rpc -> true; (_) -> false end,"
+        " Delay = fun(Ms, {in, {{call, _}, Call}, _}, _) when element(1, Call) =:= request_vote_rpc ->"
+        "   {messages, Waiting} = process_info(self(), messages),"
+        "   timer:sleep(Ms), lists:any(IsVote, Waiting) andalso timer:sleep(1200), 0; (Ms, _, _) -> Ms end,"
+        f" ok = sys:install({MEMBER}, {{slow, Delay, 5000}}).",
+    )
+
+
+def test_an_election_whose_votes_come_too_late_ends(on: On) -> None:
+    msk, spb, wit = map(on, ADDRESSES)
+    assert may(on, "orders.1", do="publish", exchange="order.created") == "ok"
+    with repair_by_hand(msk, spb, wit):
+        lead(msk)
+        vote_slowly(msk)
+        vote_slowly(spb)
+        erlang(msk, f"ra:transfer_leadership({MEMBER}, {{'tandem_{QUEUE}', '{NODES[2]}'}}).")
+        time.sleep(20)
+        assert states(wit)[f"tandem_{QUEUE}"] == "candidate"
+        assert re.search(rf"election of tandem_{QUEUE}: {{pong,(leader|follower)}}", repair(wit))
+    for host in (msk, spb):
+        erlang(host, f"ok = sys:remove({MEMBER}, slow, 60000).")
+    assert client(wit, "drain", "mail.1", queue=QUEUE) == ["x"]
 
 
 def wait_for_restart(on: On, name: str) -> None:

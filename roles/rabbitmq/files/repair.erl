@@ -138,7 +138,7 @@ end,
 
 %% A member tries again after 30 s. What has not changed after 40 s does not recover by itself.
 case Look() of
-    [] -> [];
+    [] -> {ok, _} = file:script("/usr/lib/tandem/rabbitmq/elections.erl");  % Saves a second start of rabbitmqctl.
     First ->
         timer:sleep(40000),
         [Repair(Problem) || Problem <- Look(), lists:member(Problem, First)]

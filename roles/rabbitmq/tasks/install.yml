@@ -31,6 +31,8 @@
         mode: "0755"
       - path: "{{ __rabbitmq_library }}/repair.erl"
         source: repair.erl
+      - path: "{{ __rabbitmq_library }}/elections.erl"
+        source: elections.erl
       - path: "{{ __rabbitmq_library }}/rejoin"
         source: rejoin
         mode: "0755"
