@@ -450,7 +450,7 @@ def vote_slowly(host: Any) -> None:
     """Delay the member's first vote, and each one behind which others wait, beyond the election timeout of 1.1 s."""
     erlang(
         host,
-        "IsVote = fun({'$gen_call', _, Call}) when element(1, Call) =:= request_vote_rpc -> true; (_) -> false end,"
+        "IsVote = fun({_, _, Call}) when element(1, Call) =:= request_vote_rpc -> true; (_) -> false end,"
         " Delay = fun(Ms, {in, {{call, _}, Call}, _}, _) when element(1, Call) =:= request_vote_rpc ->"
         "   {messages, Waiting} = process_info(self(), messages),"
         "   timer:sleep(Ms), lists:any(IsVote, Waiting) andalso timer:sleep(1200), 0; (Ms, _, _) -> Ms end,"
