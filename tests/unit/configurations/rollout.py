@@ -269,7 +269,7 @@ class Run:
             self.rollout.placed.append(
                 Placed(host.name, str(task), "files", json.loads(arguments["rendered"]))
             )
-            return {"changed": False}
+            return {"changed": False, "changed_paths": []}
 
         action = plugins.action_loader.get(
             task.action,
