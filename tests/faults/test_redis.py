@@ -39,8 +39,9 @@ def behind(then):
 def fill_memory(lab, primary, _):
     """For four seconds, writes are rejected; nothing is evicted."""
     redis.ask(lab, primary, "SETRANGE", "large", "40000000", "x")
-    time.sleep(4)
+    end = time.monotonic() + 4
     reply = redis.ask(lab, primary, "SET", "more", "1")
+    time.sleep(max(0, end - time.monotonic()))
     assert redis.ask(lab, primary, "DEL", "large") == "1" and "OOM" in reply
 
 
