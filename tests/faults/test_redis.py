@@ -10,7 +10,7 @@ from tests.support import redis
 from tests.support.cluster import undo_faults
 from tests.support.disk import FILL_DISK
 from tests.support.faults import switch_over
-from tests.support.hosts import DATACENTERS, WITNESS, site
+from tests.support.hosts import BROKERS, DATACENTERS, WITNESS, site
 from tests.support.orderstate import wait_members
 
 UNIT = f"tandem-redis@{redis.NAME}"
@@ -96,7 +96,15 @@ def deployed(lab, logs):
     redis.deploy({}, logs / "redis-removed.log")
 
 
-def test_redis(lab, deployed, name, number, record_property):
+@pytest.fixture
+def booted(lab, deployed):
+    """The hosts share the machine's cores: one that still starts its services would lengthen the next gap."""
+    for host in BROKERS:
+        lab.run(host, "systemctl is-system-running --wait", timeout=300)
+    wait_members(lab)
+
+
+def test_redis(lab, booted, name, number, record_property):
     fault = FAULTS[name]
     record_property("fault", f"redis: {name}")
     hosts = dict(zip(("primary", "replica"), redis.wait_synced(lab), strict=True))
