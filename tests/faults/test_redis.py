@@ -70,7 +70,8 @@ FAULTS = {
     "cut-link": Fault(lambda lab, p, r: lab.cut_link(*DATACENTERS), "primary"),
     "power-loss-witness": Fault(lambda lab, p, r: lab.power_loss(WITNESS), gap=2, hold=10),
     "power-loss-replica": Fault(lambda lab, p, r: lab.power_loss(r), "primary"),
-    "restart-empty": Fault(restart_empty, gap=9, hold=15),
+    # A failover, and a second later the handover back. A client that waits in HAProxy sees one gap for both.
+    "restart-empty": Fault(restart_empty, gap=12, hold=15),
     "hang-primary": Fault(lambda lab, p, r: send(lab, p, "STOP"), gap=12, hold=15),
     "switchover": Fault(switch_over, gap=5, hold=5),
     "switchover-behind": Fault(behind(switch_over), gap=6, hold=8),
