@@ -12,6 +12,8 @@ from celery import Celery
 from channels_redis.core import RedisChannelLayer
 
 URL = os.environ["REDIS_URL"]
+# RQ forks for each job. On a busy machine its queue would grow, and new jobs would wait for minutes.
+MOST_WAITING = 10
 app = Celery("queues", broker=f"{URL}/1")
 app.conf.worker_redirect_stdouts = False
 
@@ -31,6 +33,8 @@ async def send() -> None:
         for kind in ("rq", "celery", "channels"):
             job = f"{kind}-{uuid.uuid4().hex}"
             with contextlib.suppress(Exception):  # as a request that fails
+                if kind == "rq" and len(queue) >= MOST_WAITING:
+                    continue
                 if kind == "channels":
                     await layer.send("jobs", {"job": job})
                 else:
