@@ -120,7 +120,12 @@ SUITES = (
     upgrade("99bccd7d"),
     upgrade("ed14efa"),
     *map(role, ROLES),
-    end_to_end("0_applications", "releases/ src/ builds", Needs.NOTHING, ("tests/e2e/apps/",)),
+    end_to_end(
+        "0_applications",
+        "releases/ src/ builds",
+        Needs.NOTHING,
+        ("tests/support/gallery", "tests/support/projects"),
+    ),
     end_to_end("0_checkouts", "review deployment_record deploy_lock", Needs.NOTHING),
     end_to_end("0_compose", "scaffold/compose/ start_image", Needs.NOTHING, ("tests/e2e/apps/compose/",)),
     end_to_end("0_grafana", "grafana loki promtail repositor", Needs.NOTHING),
