@@ -25,6 +25,11 @@ if [ -f "$processors/cpu.shares" ]; then
   mkdir -p "$processors/$lab-$name"
   echo 4096 > "$processors/$lab-$name/cpu.shares"
   echo $$ > "$processors/$lab-$name/cgroup.procs"
+  # The host then lacks the CPU controller, which gives units equal shares. Only nice values count, and a busy Postgres, at -10,
+  # would stall RabbitMQ. Not -10 too: HAProxy and the services must still run while queues elect leaders.
+  dropins=$run/root/usr/lib/systemd/system/tandem-rabbitmq.service.d
+  mkdir -p "$dropins"
+  printf '[Service]\nNice=-5\n' > "$dropins/lab.conf"
 fi
 
 # The host sees pure cgroup2, whatever the machine has. A bind mount, because options of a new cgroup2 mount
