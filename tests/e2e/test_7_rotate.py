@@ -59,7 +59,7 @@ def load(lab, log, ca, off):
 
     Few orders: one a second overloads two slow cores while all instances restart, and the shop then answers 503.
     """
-    made = Load(lab, log, seconds=7200, orders=0.3, reads=3)
+    made = Load(lab, log, seconds=7200, orders=0.3, reads=3, users=3, patience=15)
     made.settings["ca"] = ca
     made.settings["addresses"] = [edge for edge in made.settings["addresses"] if edge != off]
     return made

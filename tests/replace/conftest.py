@@ -46,7 +46,9 @@ def loaded(lab, logs, request):
         log = logs / f"{request.node.name}-load.log"
         # With two orders a second, slow machines have no processor time left for a deployment.
         # At the full hour, the timers of all hosts compete with it, and a login can take more than five seconds.
-        load = Load(lab, log, seconds=6000, orders=0.5, reads=4, pages=0.5, health_checks=True, patience=15)
+        load = Load(
+            lab, log, seconds=6000, orders=0.5, reads=4, pages=0.5, health_checks=True, users=10, patience=15
+        )
         try:
             with load:
                 try:

@@ -32,6 +32,9 @@ class Load:
     """Open-loop load in the background: `with Load(lab, seconds=40) as load: ...; ledger = load.ledger`.
 
     The body starts when the users are registered and the first orders run; leaving it waits for the end.
+
+    A long load with few `orders` a second needs few `users`. Otherwise each token expires before its next use, and
+    each order costs a password hash. Once such logins time out, their retries keep a slow lab overloaded.
     """
 
     def __init__(

@@ -101,7 +101,9 @@ def upgrade(request, lab, earlier):
     before = installed_releases(lab)
     # Browsers wait while a switchover pauses writes; on a slow machine this takes more than the usual 5 s.
     # With more users, two slow cores leave so little to a starting process that systemd gives it up.
-    with Load(lab, FOLDER / "load.log", seconds=3600, orders=0.2, reads=1, pages=0.2, patience=15) as load:
+    with Load(
+        lab, FOLDER / "load.log", seconds=3600, orders=0.2, reads=1, pages=0.2, users=3, patience=15
+    ) as load:
         run = Version(ROOT, earlier.inventory).attempt("site", log=FOLDER / "upgrade.log", nice=10)
         time.sleep(5)
         load.stop()

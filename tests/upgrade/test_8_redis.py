@@ -12,7 +12,9 @@ def test_it_is_added_under_load(lab, present):
     variables = yaml.safe_load(file.read_text())
     variables["services_override"].setdefault("products", {})["redis"] = True
     file.write_text(yaml.safe_dump(variables))
-    with Load(lab, FOLDER / "redis-load.log", seconds=1500, orders=0.2, reads=1, patience=15) as load:
+    with Load(
+        lab, FOLDER / "redis-load.log", seconds=1500, orders=0.2, reads=1, users=3, patience=15
+    ) as load:
         present.play("site", nice=10)
         load.stop()
     assert load.ledger.failures() == load.lost_or_doubled() == []
