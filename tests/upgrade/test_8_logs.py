@@ -2,13 +2,22 @@
 
 import uuid
 
-from tests.support.hosts import EDGES, of
+from tests.support.hosts import DATACENTERS, EDGES, of
 from tests.support.log_store import LogStore
 from tests.upgrade.test_6_messages import wait
 
 
+def restart_uploaders_rarely(lab):
+    """Each crash ends all uploaders of the earlier version. Hundreds of restarts would overload the lab."""
+    for host in EDGES:
+        for site in DATACENTERS:
+            command = f"systemctl edit --runtime --stdin journal-upload-{site}@.service"
+            lab.run(host, command, input="[Service]\nRestartMaxDelaySec=10min\n", check=True)
+
+
 def store(lab, earlier):
     """Log three entries, of which the second one has two identifiers; return the word in all of them."""
+    restart_uploaders_rarely(lab)
     word = f"mark{uuid.uuid4().hex}"
     for number, names in enumerate(("a", "ab", "c")):
         entry = f"MESSAGE={word} {number}\n" + "".join(f"SYSLOG_IDENTIFIER={name}\n" for name in names)
