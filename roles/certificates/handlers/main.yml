@@ -2,6 +2,8 @@
 - name: Reload services that use the certificates
   tandem.platform.units:
     units: "{{ certificates_reload_units | tandem.platform.certificate_units_to_reload(__certificates_changed) }}"
+  # A host that reloads everything is busy. The others keep answering.
+  throttle: 1
   vars:
     # After a run that did not finish its reloads, all units are reloaded, as for a new CA.
     __certificates_changed: >-
