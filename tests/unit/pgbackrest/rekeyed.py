@@ -1,5 +1,6 @@
 """The key of a repository is changed. Runs in the sandbox, as postgres."""
 
+import os
 import subprocess
 import sys
 from pathlib import Path
@@ -23,6 +24,18 @@ def run(*command):
     return done.stdout
 
 
+def accepted_wrong_key(name):
+    # pgBackRest checks only the padding, which one wrong key in 256 gets right.
+    for number in range(10_000):
+        environment = {**os.environ, "PGBACKREST_REPO1_CIPHER_PASS": f"key-{number}"}
+        done = subprocess.run(
+            ["pgbackrest", "repo-get", name], env=environment, capture_output=True, check=False
+        )
+        if not done.returncode:
+            return f"key-{number}"
+    sys.exit(f"pgBackRest refuses every wrong key of {name}")
+
+
 run(BINARIES / "initdb", "-D", DATA, "--no-sync", "--auth=peer", "--no-instructions")
 with (DATA / "postgresql.conf").open("a") as file:
     file.write(SETTINGS)
@@ -30,12 +43,15 @@ run(BINARIES / "pg_ctl", "-D", DATA, "-w", "-l", "/tmp/log", "start")
 run("pgbackrest", "--stanza=tandem", "stanza-create")
 run("pgbackrest", "--stanza=tandem", "--type=full", "backup")
 
+contents = [run("pgbackrest", "repo-get", name) for name in rekey.FILES]
+new, unused = accepted_wrong_key(rekey.FILES[0]), accepted_wrong_key(rekey.FILES[2])
 text = CONFIGURATION.read_text()
-CONFIGURATION.write_text(text.replace("=old-key", "=new-key"))
-rekey.FORMER.write_text("older-key\nold-key\n")
+CONFIGURATION.write_text(text.replace("=old-key", f"={new}"))
+rekey.FORMER.write_text(f"older-key\nold-key\n{unused}\n")
 assert rekey.change(1)
 assert not rekey.change(1)
 rekey.FORMER.unlink()
+assert [run("pgbackrest", "repo-get", name) for name in rekey.FILES] == contents
 run("pgbackrest", "--stanza=tandem", "--type=incr", "backup")
 run("pgbackrest", "--stanza=tandem", "check")
 run(BINARIES / "pg_ctl", "-D", DATA, "-w", "-m", "fast", "stop")

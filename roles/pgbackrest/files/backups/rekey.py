@@ -28,7 +28,8 @@ def read(repository: int, name: str, key: str = "") -> bytes | None:
         stdout=subprocess.PIPE,
         check=False,
     )
-    return None if done.returncode else done.stdout
+    # pgBackRest checks only the padding: with one wrong key in 256 it succeeds, and prints random bytes.
+    return done.stdout if done.returncode == 0 and done.stdout.startswith(b"[backrest]\n") else None
 
 
 def change(repository: int) -> bool:
