@@ -4,7 +4,7 @@ import time
 
 from tests.support.cluster import MONITOR_PORT, primary, psql, standby, wait_settled
 from tests.support.disk import FREE_DISK, leave_space
-from tests.support.faults import Fault, run_fault
+from tests.support.faults import Fault, archiving_delay, run_fault
 from tests.support.hosts import WITNESS
 
 GIB = 1 << 30
@@ -28,9 +28,10 @@ def test_the_primary_moves_to_the_node_that_has_space(lab, logs):
         lambda lab, p, s: lab.run(p, FREE_DISK, timeout=60).check_returncode(),
         promise=4.0,
     )
-    outcome = run_fault(lab, fault, logs / f"disk-fills-up-{int(time.time())}.log")
+    started = int(time.time())
+    outcome = run_fault(lab, fault, logs / f"disk-fills-up-{started}.log")
     print(outcome.line())
     assert primary(lab) == follower
     assert outcome.contradictions == []
-    assert outcome.write_gap <= fault.promise, outcome.line()
+    assert outcome.write_gap <= fault.promise + archiving_delay(lab, leader, started), outcome.line()
     assert "the primary moves to" in lab.run(leader, ["journalctl", "-u", "tandem-postgres-shutdown"]).stdout

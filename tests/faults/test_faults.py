@@ -3,22 +3,11 @@
 import time
 from dataclasses import asdict
 
-from tests.support.faults import FAULTS, run_fault
+from tests.support.faults import FAULTS, archiving_delay, run_fault
 
 # The stall guard asks for one failover in two minutes at most.
 PAUSE_SECONDS = 120
 ENDED = {}
-# Postgres stops after its archiver. A failed attempt takes pgBackRest's archive-timeout, and a second of pause.
-ARCHIVE_ATTEMPT_SECONDS = 2.0
-
-
-def failed_archiving_at_shutdown(lab, host, since):
-    """How often archive_command failed while the Postgres of a host shut down."""
-    command = ["journalctl", "-u", "tandem-postgres", "--since", f"@{since}", "-o", "cat", "--no-pager"]
-    journal = lab.run(host, command, timeout=60).stdout
-    _, found, rest = journal.partition("received fast shutdown request")
-    assert found, journal[-3000:]
-    return rest.partition("database system is shut down")[0].count("archive command failed")
 
 
 def pytest_generate_tests(metafunc):
@@ -41,7 +30,7 @@ def test_fault(lab, logs, name, number, record_property):
     print(outcome.line())
     promise = fault.promise
     if name == "switchover":
-        promise += ARCHIVE_ATTEMPT_SECONDS * failed_archiving_at_shutdown(lab, outcome.primary, started)
+        promise += archiving_delay(lab, outcome.primary, started)
     for key, value in {**asdict(outcome), "promise": promise}.items():
         record_property(key, value)
     assert outcome.contradictions == []

@@ -19,6 +19,8 @@ from tests.support.playbook import playbook
 WORKERS = r"/bin/[a-z-]+ (relay|consume)$"
 HOLD_SECONDS = 20.0
 LONGEST_LOAD_SECONDS = 1800.0
+# Postgres stops after its archiver. A failed attempt takes pgBackRest's archive-timeout, and a second of pause.
+ARCHIVE_ATTEMPT_SECONDS = 2.0
 
 
 @dataclass(frozen=True)
@@ -167,6 +169,19 @@ FAULTS = {
         full_disk("full-disk-standby", lambda p, s: s),
     )
 }
+
+
+def archiving_delay(lab: Lab, host: str, since: int) -> float:
+    """Return the seconds that a switchover may take longer because archive_command failed on the old primary.
+
+    Raises AssertionError if the host's Postgres has not shut down after `since`, a Unix time.
+    """
+    command = ["journalctl", "-u", "tandem-postgres", "--since", f"@{since}", "-o", "cat", "--no-pager"]
+    journal = lab.run(host, command, timeout=60).stdout
+    _, requested, rest = journal.partition("received fast shutdown request")
+    assert requested, journal[-3000:]
+    shutdown = rest.partition("database system is shut down")[0]
+    return ARCHIVE_ATTEMPT_SECONDS * shutdown.count("archive command failed")
 
 
 def run_fault(lab: Lab, fault: Fault, log: Path) -> Outcome:
