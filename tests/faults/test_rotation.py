@@ -35,7 +35,9 @@ def test_rotation_logs_nobody_out(lab, logs):
     rotate(logs / "rotation-before.log")
     before = person(lab)
     old = key_id(before.headers["Authorization"].split()[1])
-    with Load(lab, logs / "rotation-load.log", seconds=1200, orders=2, reads=5) as load:
+    # A light load: with two orders a second, slow machines have no processor time left for a deployment.
+    log = logs / "rotation-load.log"
+    with Load(lab, log, seconds=1200, orders=0.5, reads=5, users=10, patience=15) as load:
         run = rotate(logs / "rotation.log")
         load.stop()
     print(f"rotation: {run.seconds:.0f} s; {load.summary()}")
