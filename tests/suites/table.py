@@ -9,7 +9,6 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 PRODUCT = ("roles/", "plugins/", "playbooks/", "src/", "meta/", "site.yml")
 ROLES = sorted(path.parent.name for path in ROOT.glob("molecule/*/converge.yml"))
-HOST_FAULTS, REDIS_FAULTS = "tests/faults/test_faults.py", "tests/faults/test_redis.py"
 
 
 class Needs(IntEnum):
@@ -58,11 +57,20 @@ def end_to_end(file: str, words: str, needs: Needs = Needs.SHOP, paths: tuple[st
     return Suite(f"e2e-{file[2:].replace('_', '-')}", command, (path, *paths), tuple(words.split()), needs)
 
 
-def faults(name: str, path: str, *options: str) -> Suite:
-    """Return a part of `make faults`, with one round. A part that fails is repeated without the others."""
-    command = ("pytest", path, *options, "-v", "-s", "--rounds=1")
-    words = ("timeout", "postgres", "rabbitmq", "redis", "haproxy")
-    return Suite(name, command, (path, "tests/faults/conftest.py"), words, Needs.OBSERVED)
+def each_file(folder: str, words: str, *options: str) -> list[Suite]:
+    """Return a suite for each file in a folder of `tests`, so that one that fails is repeated without the others.
+
+    `replace/test_4_standby.py` is named `replace-standby`, and `faults/test_faults.py` only `faults`.
+    """
+    suites = []
+    for file in sorted(ROOT.glob(f"tests/{folder}/test_*.py")):
+        subject = file.stem.removeprefix("test_").lstrip("0123456789_").replace("_", "-")
+        name = folder if subject == folder else f"{folder}-{subject}"
+        path = str(file.relative_to(ROOT))
+        command = ("pytest", path, "-v", "-s", *options)
+        paths = (path, f"tests/{folder}/conftest.py")
+        suites.append(Suite(name, command, paths, tuple(words.split()), Needs.OBSERVED))
+    return suites
 
 
 def role(name: str) -> Suite:
@@ -179,13 +187,7 @@ SUITES = (
     target("cdn", "cdn cache_purge roles/nginx", Needs.SHOP),
     target("console", "console store_queries dashboards channel", Needs.OBSERVED),
     target("observe", "prometheus alert grafana logs journal exporter", Needs.OBSERVED, "observability"),
-    faults("faults", HOST_FAULTS),
-    faults("faults-redis", REDIS_FAULTS),
-    faults("faults-other", "tests/faults/", f"--ignore={HOST_FAULTS}", f"--ignore={REDIS_FAULTS}"),
-    target(
-        "replace",
-        "postgres redis pgbackrest backup_copy restore remove_host replace_ updates",
-        Needs.OBSERVED,
-    ),
+    *each_file("faults", "timeout postgres rabbitmq redis haproxy", "--rounds=1"),
+    *each_file("replace", "postgres redis pgbackrest backup_copy restore remove_host replace_ updates"),
     target("entry", "dns vip", Needs.FULL),
 )

@@ -67,6 +67,8 @@ def test_the_table_and_the_record_name_what_exists():
             {"role-nginx"},
         ),
         ("sdk/src/tandem_common/events.py", {"apps", "e2e"}, {"kills"}),
+        ("tests/faults/test_removed_wal.py", {"faults-removed-wal"}, {"faults", "faults-redis"}),
+        ("tests/replace/conftest.py", {"replace-updates", "replace-all-nodes"}, {"faults"}),
         ("roles/nginx/README.md", set(), {"role-nginx", "e2e"}),
     ],
 )
