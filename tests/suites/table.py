@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 from enum import IntEnum
 from pathlib import Path
@@ -57,6 +58,17 @@ def end_to_end(file: str, words: str, needs: Needs = Needs.SHOP, paths: tuple[st
     return Suite(f"e2e-{file[2:].replace('_', '-')}", command, (path, *paths), tuple(words.split()), needs)
 
 
+def with_imports(folder: str, *modules: str) -> tuple[str, ...]:
+    """Return the paths of modules in a folder of `tests`, and of those in it that they import, also indirectly."""
+    paths, waiting = set(), list(modules)
+    while waiting:
+        if (path := f"tests/{folder}/{waiting.pop()}.py") not in paths:
+            paths.add(path)
+            source = (ROOT / path).read_text(encoding="utf-8")
+            waiting += re.findall(rf"^from tests\.{folder}\.(\w+) import", source, re.MULTILINE)
+    return tuple(sorted(paths))
+
+
 def each_file(folder: str, words: str, *options: str) -> list[Suite]:
     """Return a suite for each file in a folder of `tests`, so that one that fails is repeated without the others.
 
@@ -66,9 +78,8 @@ def each_file(folder: str, words: str, *options: str) -> list[Suite]:
     for file in sorted(ROOT.glob(f"tests/{folder}/test_*.py")):
         subject = file.stem.removeprefix("test_").lstrip("0123456789_").replace("_", "-")
         name = folder if subject == folder else f"{folder}-{subject}"
-        path = str(file.relative_to(ROOT))
-        command = ("pytest", path, "-v", "-s", *options)
-        paths = (path, f"tests/{folder}/conftest.py")
+        command = ("pytest", str(file.relative_to(ROOT)), "-v", "-s", *options)
+        paths = with_imports(folder, file.stem, "conftest")
         suites.append(Suite(name, command, paths, tuple(words.split()), Needs.OBSERVED))
     return suites
 

@@ -69,6 +69,8 @@ def test_the_table_and_the_record_name_what_exists():
         ("sdk/src/tandem_common/events.py", {"apps", "e2e"}, {"kills"}),
         ("tests/faults/test_removed_wal.py", {"faults-removed-wal"}, {"faults", "faults-redis"}),
         ("tests/replace/conftest.py", {"replace-updates", "replace-all-nodes"}, {"faults"}),
+        ("tests/replace/test_6_all_nodes.py", {"replace-all-nodes", "replace-redis"}, {"replace-host"}),
+        ("tests/faults/results.py", {"faults", "faults-redis"}, {"replace-redis"}),
         ("roles/nginx/README.md", set(), {"role-nginx", "e2e"}),
     ],
 )
