@@ -14,12 +14,18 @@ READ = "select sum(n) from damaged"
 @pytest.fixture
 def table(lab):
     """A table on both nodes; returns its file, relative to the data directory."""
-    psql(lab, primary(lab), "create table damaged as select generate_series(1, 100000) as n")
-    # Otherwise, the standby replays the table's WAL after its restart, which repairs the page.
-    psql(lab, primary(lab), "checkpoint")
-    time.sleep(1)
-    psql(lab, standby(lab), "checkpoint")
-    yield psql(lab, primary(lab), "select pg_relation_filepath('damaged')")
+    leader, follower = primary(lab), standby(lab)
+    psql(lab, leader, "create table damaged as select generate_series(1, 100000) as n")
+    # WAL of the table that the standby replays after its restart would repair the page.
+    # So autovacuum must have nothing left to write, and the restartpoint must be after all of it.
+    psql(lab, leader, "vacuum (freeze, analyze) damaged")
+    written = psql(lab, leader, "select pg_current_wal_insert_lsn()")
+    psql(lab, leader, "checkpoint")
+    deadline = time.monotonic() + 60
+    while psql(lab, follower, f"select redo_lsn >= '{written}' from pg_control_checkpoint()") != "t":
+        assert time.monotonic() < deadline, f"no restartpoint after {written}"
+        psql(lab, follower, "checkpoint")
+    yield psql(lab, leader, "select pg_relation_filepath('damaged')")
     psql(lab, primary(lab), "drop table damaged")
 
 
@@ -30,8 +36,9 @@ def test_standby(lab, loaded, play, table):
     lab.run(broken, damage).check_returncode()
     lab.run(broken, "systemctl start tandem-postgres").check_returncode()
     wait_settled(lab)
-    with pytest.raises(subprocess.CalledProcessError):
+    with pytest.raises(subprocess.CalledProcessError) as read:
         psql(lab, broken, READ)
+    assert "invalid page in block 3" in read.value.stderr
     with loaded():
         play("playbooks/rebuild_standby.yml", f"confirm={broken}")
     wait_settled(lab)
