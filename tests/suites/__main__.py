@@ -18,6 +18,7 @@ Execute = Callable[[Sequence[str], Needs], bool]
 # A failed suite can leave the secrets in the middle of a rotation.
 NEW_SECRETS = ("rm", "-rf", "inventories/lab/.secrets", "inventories/lab-full/.secrets")
 NEW_LAB = (("lab/lab", "down"), ("lab/lab", "clean"), NEW_SECRETS, ("make", "lab"))
+NEW_VERSION = "a commit changed Tandem's version during this run, so a second deployment reports a change."
 
 
 def execute(command: Sequence[str], needs: Needs) -> bool:
@@ -56,6 +57,8 @@ def run(
         elif passed:
             taken = ceil((time.monotonic() - started) / 60)
             record.write(suite.name, Passed(commit, time.strftime("%Y-%m-%d"), taken))
+        elif record.head() != commit:
+            print(f"{suite.name}: {NEW_VERSION}", flush=True)
     return results
 
 

@@ -4,7 +4,7 @@ import subprocess
 
 import pytest
 
-from tests.suites.__main__ import NEW_LAB, choose, run
+from tests.suites.__main__ import NEW_LAB, NEW_VERSION, choose, run
 from tests.suites.record import FILE, Passed, Record
 from tests.suites.table import PRODUCT, ROOT, SUITES, Needs, Suite
 
@@ -94,6 +94,17 @@ def test_a_pass_with_uncommitted_changes_is_not_recorded(record, tmp_path):
     (tmp_path / "roles/nginx/main.yml").write_text("changed")
     run([NGINX, DNS], record, call=succeed)
     assert list(record.read()) == ["dns"]
+
+
+def test_a_failure_names_a_commit_during_the_run(record, tmp_path, capsys):
+    def fail(command, needs):
+        if command == DNS.command:
+            git(tmp_path, "commit", "--allow-empty", "-m", "Meanwhile")
+        return command in NEW_LAB
+
+    assert run([NGINX, DNS], record, call=fail) == {"nginx": "failed", "dns": "failed"}
+    output = capsys.readouterr().out
+    assert f"dns: {NEW_VERSION}" in output and f"nginx: {NEW_VERSION}" not in output
 
 
 def test_a_suite_is_due_if_the_clone_lacks_its_commit(record):
