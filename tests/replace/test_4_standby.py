@@ -1,13 +1,12 @@
 """A damaged data file of the standby is detected by its checksums, and repaired."""
 
 import subprocess
-import time
 
 import pytest
 
-from tests.support.cluster import primary, psql, standby, wait_settled
+from tests.support.cluster import NODE_DATA, primary, psql, standby, wait_settled
+from tests.support.waiting import wait
 
-DATA = "/var/lib/postgresql/17/node"
 READ = "select sum(n) from damaged"
 
 
@@ -21,10 +20,12 @@ def table(lab):
     psql(lab, leader, "vacuum (freeze, analyze) damaged")
     written = psql(lab, leader, "select pg_current_wal_insert_lsn()")
     psql(lab, leader, "checkpoint")
-    deadline = time.monotonic() + 60
-    while psql(lab, follower, f"select redo_lsn >= '{written}' from pg_control_checkpoint()") != "t":
-        assert time.monotonic() < deadline, f"no restartpoint after {written}"
+
+    def has_restartpoint():
         psql(lab, follower, "checkpoint")
+        return psql(lab, follower, f"select redo_lsn >= '{written}' from pg_control_checkpoint()") == "t"
+
+    wait(has_restartpoint, 60)
     yield psql(lab, leader, "select pg_relation_filepath('damaged')")
     psql(lab, primary(lab), "drop table damaged")
 
@@ -32,7 +33,7 @@ def table(lab):
 def test_standby(lab, loaded, play, table):
     broken = standby(lab)
     lab.run(broken, "systemctl stop tandem-postgres", timeout=90).check_returncode()
-    damage = f"dd if=/dev/urandom of={DATA}/{table} bs=8192 seek=3 count=1 conv=notrunc"
+    damage = f"dd if=/dev/urandom of={NODE_DATA}/{table} bs=8192 seek=3 count=1 conv=notrunc"
     lab.run(broken, damage).check_returncode()
     lab.run(broken, "systemctl start tandem-postgres").check_returncode()
     wait_settled(lab)

@@ -6,8 +6,7 @@ from contextlib import contextmanager
 
 import pytest
 
-from tests.replace.test_4_standby import DATA
-from tests.support.cluster import primary, psql, wait_settled
+from tests.support.cluster import NODE_DATA, primary, psql, wait_settled
 from tests.support.hosts import DATA_HOSTS, WITNESS
 from tests.support.load import Load
 from tests.support.playbook import playbook
@@ -70,7 +69,7 @@ def test_a_standby_without_the_wal_since_then_is_copied_again(lab, logs):
         moment = int(time.time())
         time.sleep(moment + 1 - time.time())
         removed = psql(lab, primary(lab), "select pg_walfile_name(pg_current_wal_lsn())")
-        files = f"ls {DATA}/pg_wal"
+        files = f"ls {NODE_DATA}/pg_wal"
         while any(removed in lab.run(host, files).stdout for host in DATA_HOSTS):
             psql(lab, primary(lab), "select pg_switch_wal()")
             for host in DATA_HOSTS:  # on a standby, this removes WAL up to the last checkpoint of the primary

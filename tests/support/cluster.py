@@ -13,6 +13,7 @@ from tests.support.hosts import BROKERS, WITNESS
 
 MONITOR_PORT = 5431
 NODE_PORT = 5432
+NODE_DATA = "/var/lib/postgresql/17/node"
 NODES = """select coalesce(json_agg(json_build_object('name', nodename, 'host', nodehost, 'reported', reportedstate,
   'goal', goalstate, 'health', health, 'priority', candidatepriority, 'quorum', replicationquorum)
   order by nodename), '[]') from pgautofailover.node"""

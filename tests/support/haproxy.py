@@ -50,14 +50,6 @@ def runtime(host: Any, command: str) -> str:
     return str(result.stdout)
 
 
-def wait(condition: Callable[[], bool], seconds: float = 10) -> None:
-    """Wait until something holds."""
-    end = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < end, "did not come true in time"
-        time.sleep(0.3)
-
-
 def servers(host: Any) -> dict[tuple[str, str], dict[str, str]]:
     """Return HAProxy's servers with their statistics by backend and name."""
     lines = runtime(host, "show stat -1 4 -1").splitlines()

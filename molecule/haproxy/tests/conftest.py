@@ -7,7 +7,8 @@ from typing import Any
 
 import pytest
 
-from tests.support.haproxy import runtime, servers, wait
+from tests.support.haproxy import runtime, servers
+from tests.support.waiting import wait
 
 
 def all_usable(host: Any) -> bool:

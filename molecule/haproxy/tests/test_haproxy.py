@@ -18,8 +18,8 @@ from tests.support.haproxy import (
     logged,
     runtime,
     servers,
-    wait,
 )
+from tests.support.waiting import wait
 
 testinfra_hosts = ["ansible://haproxy"]
 

@@ -6,7 +6,8 @@ from typing import Any
 
 import pytest
 
-from tests.support.haproxy import ADDRESS, as_caller, ask, wait
+from tests.support.haproxy import ADDRESS, as_caller, ask
+from tests.support.waiting import wait
 
 testinfra_hosts = ["ansible://haproxy"]
 
