@@ -69,10 +69,11 @@ def with_imports(folder: str, *modules: str) -> tuple[str, ...]:
     return tuple(sorted(paths))
 
 
-def each_file(folder: str, words: str, *options: str) -> list[Suite]:
+def each_file(folder: str, words: str, *options: str, unobserved: str = "") -> list[Suite]:
     """Return a suite for each file in a folder of `tests`, so that one that fails is repeated without the others.
 
     `replace/test_4_standby.py` is named `replace-standby`, and `faults/test_faults.py` only `faults`.
+    `unobserved`: the subjects, such as `standby`, that run on a lab without metrics, logs and alerts.
     """
     suites = []
     for file in sorted(ROOT.glob(f"tests/{folder}/test_*.py")):
@@ -80,7 +81,8 @@ def each_file(folder: str, words: str, *options: str) -> list[Suite]:
         name = folder if subject == folder else f"{folder}-{subject}"
         command = ("pytest", str(file.relative_to(ROOT)), "-v", "-s", *options)
         paths = with_imports(folder, file.stem, "conftest")
-        suites.append(Suite(name, command, paths, tuple(words.split()), Needs.OBSERVED))
+        needs = Needs.SHOP if subject in unobserved.split() else Needs.OBSERVED
+        suites.append(Suite(name, command, paths, tuple(words.split()), needs))
     return suites
 
 
@@ -199,6 +201,12 @@ SUITES = (
     target("console", "console store_queries dashboards channel", Needs.OBSERVED),
     target("observe", "prometheus alert grafana logs journal exporter", Needs.OBSERVED, "observability"),
     *each_file("faults", "timeout postgres rabbitmq redis haproxy", "--rounds=1"),
-    *each_file("replace", "postgres redis pgbackrest backup_copy restore remove_host replace_ updates"),
+    *each_file(
+        "replace",
+        "postgres redis pgbackrest backup_copy restore remove_host replace_ updates",
+        # In these no request may fail. On two slow cores, the idle hosts take 1.2 with metrics and logs, and too
+        # little is left for users and a deployment. The other suites update and replace hosts that have them.
+        unobserved="updates monitor datacenter standby host",
+    ),
     target("entry", "dns vip", Needs.FULL),
 )
