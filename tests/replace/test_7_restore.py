@@ -15,7 +15,8 @@ from tests.support.playbook import playbook
 @contextmanager
 def ordering(lab, log):
     """Users order until the block ends."""
-    with Load(lab, log, seconds=1200, orders=2, reads=0) as load:
+    # One order in each second shows a wrong moment. More overload a slow lab, which then can't list the orders.
+    with Load(lab, log, seconds=1200, orders=1, reads=0, users=10, patience=15) as load:
         time.sleep(30)
         yield load
         time.sleep(5)

@@ -204,9 +204,9 @@ SUITES = (
     *each_file(
         "replace",
         "postgres redis pgbackrest backup_copy restore remove_host replace_ updates",
-        # In these no request may fail. On two slow cores, the idle hosts take 1.2 with metrics and logs, and too
-        # little is left for users and a deployment. The other suites update and replace hosts that have them.
-        unobserved="updates monitor datacenter standby host",
+        # In these, users order during a playbook. With metrics and logs, the idle hosts take 1.2 of two slow cores,
+        # and too little is left. The other suites update, replace and restore hosts that have them.
+        unobserved="updates monitor datacenter standby host restore",
     ),
     target("entry", "dns vip", Needs.FULL),
 )
