@@ -15,7 +15,7 @@ from tests.support.playbook import playbook
 @contextmanager
 def ordering(lab, log):
     """Users order until the block ends."""
-    # One order in each second shows a wrong moment. More overload a slow lab, which then can't list the orders.
+    # One order a second is enough to detect a wrong moment. With two, a slow lab was too busy to list the orders.
     with Load(lab, log, seconds=1200, orders=1, reads=0, users=10, patience=15) as load:
         time.sleep(30)
         yield load
