@@ -200,13 +200,13 @@ SUITES = (
     target("cdn", "cdn cache_purge roles/nginx", Needs.SHOP),
     target("console", "console store_queries dashboards channel", Needs.OBSERVED),
     target("observe", "prometheus alert grafana logs journal exporter", Needs.OBSERVED, "observability"),
-    *each_file("faults", "timeout postgres rabbitmq redis haproxy", "--rounds=1"),
+    # With metrics and logs, the idle hosts take 1.2 of two slow cores, and too little is left for users who order.
+    *each_file("faults", "timeout postgres rabbitmq redis haproxy", "--rounds=1", unobserved="faults"),
     *each_file(
         "replace",
         "postgres redis pgbackrest backup_copy restore remove_host replace_ updates",
-        # In these, users order during a playbook. With metrics and logs, the idle hosts take 1.2 of two slow cores,
-        # and too little is left. The other suites update, replace and restore hosts that have them.
-        unobserved="updates monitor datacenter standby host restore",
+        # all-nodes and backup-copy replace and restore hosts that have metrics and logs.
+        unobserved="updates monitor datacenter standby host restore redis",
     ),
     target("entry", "dns vip", Needs.FULL),
 )
