@@ -205,7 +205,7 @@ SUITES = (
     *each_file(
         "replace",
         "postgres redis pgbackrest backup_copy restore remove_host replace_ updates",
-        # all-nodes and backup-copy replace and restore hosts that have metrics and logs.
+        # Unobserved for the same reason; redis only to save time. all-nodes and backup-copy keep metrics and logs.
         unobserved="updates monitor datacenter standby host restore redis",
     ),
     target("entry", "dns vip", Needs.FULL),
