@@ -23,7 +23,8 @@ def start(world, tmp_path):
     (tmp_path / "database_password").write_text(PASSWORD + "\n")
     plan = {
         "job": "digest",
-        "calendar": "hourly UTC",
+        # Daily at the hour that has begun: a newer moment during the test would replace the run.
+        "calendar": f"{time.gmtime().tm_hour:02}:00 UTC",
         "command": ["/bin/sh", "-c", JOB.replace("RUNS", str(world.runs))],
         "catch_up": True,
         "timeout_seconds": 60,
