@@ -1,5 +1,6 @@
 """When a standby asks the primary and the backups for WAL. tests/unit/failover shows that it gets it."""
 
+import os
 import subprocess
 import time
 
@@ -13,8 +14,10 @@ SEGMENT = "000000010000000000000009"
 def fetch(folder, file=SEGMENT):
     """Run it on a host without Postgres: it complains if it gets as far as asking the primary."""
     command = ["sh", str(ROOT / "roles/postgres/files/fetch_wal"), file, "pg_wal/RECOVERYXLOG", "30"]
+    (folder / "pg_wal").mkdir(exist_ok=True)
     done = subprocess.run(
         command,
+        cwd=folder,
         env={"XDG_RUNTIME_DIR": str(folder), "PATH": "/usr/bin:/bin"},
         capture_output=True,
         check=False,
@@ -41,6 +44,28 @@ def test_nobody_is_asked_while_a_failover_may_begin(tmp_path, before):
     began, last = map(int, (tmp_path / "not-streaming").read_text().split())
     assert -1 <= time.time() - last < 10
     assert 0 <= last - began <= 30
+
+
+@pytest.mark.parametrize(
+    ("file", "written", "waits_again"),
+    [
+        pytest.param(SEGMENT, -5, True, id="it has streamed"),
+        pytest.param("000000010000000000000008", -5, True, id="it has streamed to the end of a segment"),
+        pytest.param(SEGMENT, -15, False, id="it has not"),
+        pytest.param("00000002.history", -5, False, id="the primary has only sent a history"),
+        pytest.param(SEGMENT, 500, False, id="the clock was wrong"),
+    ],
+)
+def test_streaming_between_two_calls_begins_the_wait_again(tmp_path, file, written, waits_again):
+    now, state = int(time.time()), tmp_path / "not-streaming"
+    state.write_text(f"{now - 45} {now - 10}\n")
+    os.utime(state, (now - 10, now - 10))
+    (tmp_path / "pg_wal").mkdir()
+    (tmp_path / "pg_wal" / file).touch()
+    os.utime(tmp_path / "pg_wal" / file, (now + written, now + written))
+    fetch(tmp_path)
+    began, last = map(int, state.read_text().split())
+    assert began == (last if waits_again else now - 45)
 
 
 def test_histories_come_from_the_primary(tmp_path):
