@@ -481,6 +481,30 @@ def wait_for_restart(on: On, name: str) -> None:
     wait_for_members(on, name, 60)
 
 
+def stop_wal(host: Any) -> None:
+    """Stop the WAL of the queues for good, as a full disk does."""
+    erlang(
+        host,
+        "{parent, Supervisor} = process_info(whereis(ra_log_wal), parent),"
+        " ok = supervisor:terminate_child(Supervisor, ra_log_wal).",
+    )
+
+
+def test_the_repair_waits_for_a_disk_alarm_but_not_for_a_memory_alarm(on: On) -> None:
+    host = on("m-mq-spb")
+    with repair_by_hand(host):
+        # The restart ends both limits.
+        said(host, "rabbitmqctl set_disk_free_limit 1000000GB")
+        said(host, "rabbitmqctl set_vm_memory_high_watermark absolute 1MB")
+        stop_wal(host)
+        assert repair(host) == ""
+        said(host, "rabbitmqctl set_disk_free_limit 1MB")
+        alarms = erlang(host, "rabbit_alarm:get_local_alarms().")
+        assert "memory" in alarms and "disk" not in alarms
+        assert "Raft has stopped" in repair(host)
+        wait_for_restart(on, "m-mq-spb")
+
+
 @pytest.mark.parametrize("boot_state", ["ready", "booting"])
 def test_a_node_without_its_wal_restarts_although_the_supervisor_of_raft_hangs(
     on: On, boot_state: str
@@ -490,11 +514,8 @@ def test_a_node_without_its_wal_restarts_although_the_supervisor_of_raft_hangs(
         erlang(host, "sys:suspend(ra_systems_sup).")
         if boot_state == "ready":
             assert repair(host) == ""  # The members still work.
-        erlang(
-            host,
-            "{parent, Supervisor} = process_info(whereis(ra_log_wal), parent),"
-            f" ok = supervisor:terminate_child(Supervisor, ra_log_wal), rabbit_boot_state:set({boot_state}).",
-        )
+        stop_wal(host)
+        erlang(host, f"rabbit_boot_state:set({boot_state}).")
         assert "Raft has stopped" in repair(host)
         wait_for_restart(on, "m-mq-spb")
 

@@ -100,12 +100,15 @@ Raft = fun() ->
         andalso (catch erpc:call(node(), rabbit_ra_systems, are_running, [], 10000))
 end,
 
+%% A memory alarm is no reason to wait: it can be the result of the damage.
+DiskIsFull = fun() -> lists:keymember({resource_limit, disk, node()}, 1, rabbit_alarm:get_local_alarms()) end,
+
 Look = fun() ->
     % Early in its start, the node has no process for alarms.
-    case {rabbit:is_running(), catch rabbit_alarm:get_local_alarms(), Raft()} of
-        {true, [], true} -> case Metadata() of [] -> Damaged(); Lost -> Lost end;
-        {false, [], true} -> Metadata();
-        {_, [], false} -> [raft];
+    case {rabbit:is_running(), catch DiskIsFull(), Raft()} of
+        {true, false, true} -> case Metadata() of [] -> Damaged(); Lost -> Lost end;
+        {false, false, true} -> Metadata();
+        {_, false, false} -> [raft];
         _ -> []  % The node or Raft starts or stops, or the disk is still full.
     end
 end,
