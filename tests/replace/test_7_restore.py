@@ -10,16 +10,19 @@ from tests.support.cluster import NODE_DATA, primary, psql, wait_settled
 from tests.support.hosts import DATA_HOSTS, WITNESS
 from tests.support.load import Load
 from tests.support.playbook import playbook
+from tests.support.waiting import wait
 
 
 @contextmanager
 def ordering(lab, log):
-    """Users order until the block ends."""
+    """Users order during the block, and until five orders are acknowledged after it."""
     # One order a second is enough to detect a wrong moment. With two, a slow lab was too busy to list the orders.
     with Load(lab, log, seconds=1200, orders=1, reads=0, users=10, patience=15) as load:
         time.sleep(30)
         yield load
-        time.sleep(5)
+        # A user who meets maintenance mode waits for its Retry-After of 120 seconds, and all of them may meet it.
+        so_far = log.read_text().count('"ack"')
+        wait(lambda: log.read_text().count('"ack"') >= so_far + 5, seconds=180)
         load.stop()
 
 
