@@ -38,7 +38,7 @@ def run(
 ) -> dict[str, str]:
     """Run suites, and return the result of each: passed, failed, no lab or not started.
 
-    None is started after `minutes`. A failed suite can leave the lab damaged, so the next one gets a new lab.
+    None is started after `minutes`. After a suite that fails or loses orders, the next one gets a new lab.
     """
     end, lab, results = time.monotonic() + minutes * 60, Needs.NOTHING, {}
     for suite in suites:
@@ -51,7 +51,8 @@ def run(
             continue
         commit, started = record.head(), time.monotonic()
         passed = call(suite.command, suite.needs)
-        results[suite.name], lab = ("passed", suite.needs) if passed else ("failed", Needs.NOTHING)
+        results[suite.name] = "passed" if passed else "failed"
+        lab = suite.needs if passed and not suite.loses_orders else Needs.NOTHING
         if passed and record.changes(suite, commit):
             print(f"{suite.name} is not recorded: its files differ from {commit}.", flush=True)
         elif passed:

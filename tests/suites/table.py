@@ -27,6 +27,7 @@ class Suite:
 
     It is due after a change of a file that starts with one of `paths`, or of a file of the product whose path has one
     of `words`. `in_ci`: `make test` always runs it. `by_hand`: it only runs if it is named.
+    `loses_orders`: it restores an earlier state. The payments of the lost orders remain, and would fail later suites.
     """
 
     name: str
@@ -36,6 +37,7 @@ class Suite:
     needs: Needs = Needs.NOTHING
     in_ci: bool = False
     by_hand: bool = False
+    loses_orders: bool = False
 
     def covers(self, path: str) -> bool:
         """Return whether a change of a file makes this suite due. `path` is relative to the checkout."""
@@ -69,11 +71,12 @@ def with_imports(folder: str, *modules: str) -> tuple[str, ...]:
     return tuple(sorted(paths))
 
 
-def each_file(folder: str, words: str, *options: str, unobserved: str = "") -> list[Suite]:
+def each_file(folder: str, words: str, *options: str, unobserved: str = "", losing: str = "") -> list[Suite]:
     """Return a suite for each file in a folder of `tests`, so that one that fails is repeated without the others.
 
     `replace/test_4_standby.py` is named `replace-standby`, and `faults/test_faults.py` only `faults`.
     `unobserved`: the subjects, such as `standby`, that run on a lab without metrics, logs and alerts.
+    `losing`: the subjects that lose orders.
     """
     suites = []
     for file in sorted(ROOT.glob(f"tests/{folder}/test_*.py")):
@@ -82,7 +85,8 @@ def each_file(folder: str, words: str, *options: str, unobserved: str = "") -> l
         command = ("pytest", str(file.relative_to(ROOT)), "-v", "-s", *options)
         paths = with_imports(folder, file.stem, "conftest")
         needs = Needs.SHOP if subject in unobserved.split() else Needs.OBSERVED
-        suites.append(Suite(name, command, paths, tuple(words.split()), needs))
+        loses_orders = subject in losing.split()
+        suites.append(Suite(name, command, paths, tuple(words.split()), needs, loses_orders=loses_orders))
     return suites
 
 
@@ -207,6 +211,7 @@ SUITES = (
         "postgres redis pgbackrest backup_copy restore remove_host replace_ updates",
         # Unobserved for the same reason; redis only to save time. all-nodes and backup-copy keep metrics and logs.
         unobserved="updates monitor datacenter standby host restore redis",
+        losing="all-nodes restore backup-copy",
     ),
     target("entry", "dns vip", Needs.FULL),
 )

@@ -128,6 +128,14 @@ def test_suites_share_a_lab_until_one_fails(record, failing, results, labs):
     assert set(record.read()) == {name for name, result in found.items() if result == "passed"}
 
 
+@pytest.mark.parametrize(("first", "labs"), [("replace-standby", 1), ("replace-restore", 2)])
+def test_a_lab_that_has_lost_orders_is_not_used_again(record, first, labs):
+    commands = []
+    suites = choose([first, "e2e-faults"], record, only_due=False)
+    run(suites, record, call=lambda command, _: commands.append(command) or True)
+    assert commands.count(NEW_LAB[-1]) == labs
+
+
 def test_no_suite_starts_after_the_time(record):
     assert run([DNS], record, minutes=-1, call=succeed) == {"dns": "not started"}
 
