@@ -38,7 +38,8 @@ def run(
 ) -> dict[str, str]:
     """Run suites, and return the result of each: passed, failed, no lab or not started.
 
-    None is started after `minutes`. After a suite that fails or loses orders, the next one gets a new lab.
+    None is started after `minutes`. A failed suite can leave the lab damaged, so the next one gets a new lab.
+    So does the one after a suite that loses orders.
     """
     end, lab, results = time.monotonic() + minutes * 60, Needs.NOTHING, {}
     for suite in suites:
