@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from lab import Lab
+from tests.bench.machine import speed
 from tests.support.cluster import MONITOR_PORT, primary, standby, wait_settled
 from tests.support.disk import FILL_DISK, FREE_DISK
 from tests.support.hosts import APP_HOSTS, BROKERS, DATACENTERS, EDGES, WITNESS, site
@@ -21,6 +22,8 @@ HOLD_SECONDS = 20.0
 LONGEST_LOAD_SECONDS = 1800.0
 # Postgres stops after its archiver. A failed attempt takes pgBackRest's archive-timeout, and a second of pause.
 ARCHIVE_ATTEMPT_SECONDS = 2.0
+# The `speed` of the machine on which the guarantees were measured.
+USUAL_MACHINE_SECONDS = 0.35
 
 
 @dataclass(frozen=True)
@@ -45,6 +48,7 @@ class Outcome:
 
     write_gap: without an acknowledged order. payment_gap: without a payment at the provider, so without a message that
     went through the broker. quiet_after: from the end of the load until every order was final and every event sent.
+    load: the part of the full load that the clients made, see `load_share`.
     """
 
     fault: str
@@ -55,6 +59,7 @@ class Outcome:
     whole_after: float
     quiet_after: float
     summary: str
+    load: float
 
     def line(self) -> str:
         """The outcome for a table."""
@@ -64,7 +69,7 @@ class Outcome:
         return (
             f"{self.fault:24} primary {self.primary:10} write gap {self.write_gap:5.1f} s, payment gap "
             f"{self.payment_gap:5.1f} s, whole again {self.whole_after:4.1f} s after healing, orders done "
-            f"{self.quiet_after:4.1f} s later, {lost} ({self.summary})"
+            f"{self.quiet_after:4.1f} s later, {lost} ({self.load:.0%} of the full load, {self.summary})"
         )
 
 
@@ -184,12 +189,23 @@ def archiving_delay(lab: Lab, host: str, since: int) -> float:
     return ARCHIVE_ATTEMPT_SECONDS * shutdown.count("archive command failed")
 
 
+def load_share(machine_seconds: float) -> float:
+    """Return the part of the full load, 0.5 to 1, that suits a machine of this `speed`.
+
+    All hosts share the machine's cores. At half the usual speed, the full load takes 1.4 cores on the host that is
+    left, which gets 0.8 while the other boots. The write gap then measures that overload, not the failover.
+    """
+    return round(min(1.0, max(0.5, USUAL_MACHINE_SECONDS / machine_seconds)), 2)
+
+
 def run_fault(lab: Lab, fault: Fault, log: Path) -> Outcome:
     """Run one fault under load and judge it. Raises AssertionError when the platform does not become whole."""
     wait_settled(lab)
     leader, follower = primary(lab), standby(lab)
     before = stock(lab)
-    with Load(lab, log, seconds=fault.total or LONGEST_LOAD_SECONDS) as load:
+    share = load_share(speed())
+    seconds = fault.total or LONGEST_LOAD_SECONDS
+    with Load(lab, log, seconds, orders=4 * share, reads=8 * share, users=round(100 * share)) as load:
         time.sleep(5)
         fault.begin(lab, leader, follower)
         time.sleep(fault.hold)
@@ -211,4 +227,5 @@ def run_fault(lab: Lab, fault: Fault, log: Path) -> Outcome:
         whole_after,
         quiet_after,
         load.summary(),
+        share,
     )
