@@ -28,7 +28,7 @@ def test_fault(lab, logs, name, number, record_property):
     outcome = run_fault(lab, fault, logs / f"{name}-{number}-{started}.log")
     ENDED[name] = time.monotonic()
     print(outcome.line())
-    promise = fault.promise
+    promise = fault.promise + outcome.boot_wait
     if name == "switchover":
         promise += archiving_delay(lab, outcome.primary, started)
     for key, value in {**asdict(outcome), "promise": promise}.items():

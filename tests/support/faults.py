@@ -30,12 +30,13 @@ USUAL_MACHINE_SECONDS = 0.35
 class Fault:
     """A fault: how it begins and how it is undone, given the lab, the primary and the standby.
 
+    begin: may return the seconds for which no host was left but one that was still booting.
     hold: seconds between the two, under load. total: seconds of load; None: until the fault is undone.
     promise: seconds without a successful write that profile `fast` allows (docs/explanation/guarantees.md).
     """
 
     name: str
-    begin: Callable[[Lab, str, str], None]
+    begin: Callable[[Lab, str, str], float | None]
     end: Callable[[Lab, str, str], None]
     hold: float = HOLD_SECONDS
     total: float | None = 40.0
@@ -49,6 +50,7 @@ class Outcome:
     write_gap: without an acknowledged order. payment_gap: without a payment at the provider, so without a message that
     went through the broker. quiet_after: from the end of the load until every order was final and every event sent.
     load: the part of the full load that the clients made, see `load_share`.
+    boot_wait: what the fault's `begin` returned. The promise for a single fault does not cover this time.
     """
 
     fault: str
@@ -60,6 +62,7 @@ class Outcome:
     quiet_after: float
     summary: str
     load: float
+    boot_wait: float
 
     def line(self) -> str:
         """The outcome for a table."""
@@ -95,14 +98,26 @@ def kill_queue_leader(lab: Lab, _primary: str, _standby: str) -> None:
     lab.kill(queue_leaders(lab)[0])
 
 
-def kill_in_turn(lab: Lab, first: str, second: str) -> None:
-    """Power off the primary's host. Then, three times: boot it, and power off the other once Postgres has both."""
+def kill_in_turn(lab: Lab, first: str, second: str) -> float:
+    """Power off the primary's host. Then, three times: boot it, and power off the other once Postgres has both.
+
+    Postgres may have both before the services of the booted host have started. No host serves requests then.
+    Returns the longest such time in seconds.
+    """
     lab.kill(first)
+    time.sleep(HOLD_SECONDS)
+    longest = 0.0
     for killed, other in ((first, second), (second, first), (first, second)):
-        time.sleep(HOLD_SECONDS)
         lab.boot(killed)
         wait_settled(lab, timeout=300)
         lab.kill(other)
+        lost = time.monotonic()
+        # The boot has queued this job. The command only waits for it.
+        lab.run(killed, ["systemctl", "start", "tandem-serving.service"], timeout=90).check_returncode()
+        waited = time.monotonic() - lost
+        longest = max(longest, waited)
+        time.sleep(max(0.0, HOLD_SECONDS - waited))
+    return longest
 
 
 def boot_brokers(lab: Lab, _primary: str, _standby: str) -> None:
@@ -153,7 +168,7 @@ FAULTS = {
         Fault(
             "hang-primary", lambda lab, p, s: signal(lab, p, "STOP"), lambda lab, p, s: signal(lab, p, "CONT")
         ),
-        Fault("kill-in-turn", kill_in_turn, lambda lab, p, s: boot(lab, s), total=None),
+        Fault("kill-in-turn", kill_in_turn, lambda lab, p, s: boot(lab, s), hold=0.0, total=None),
         Fault("kill-standby", lambda lab, p, s: lab.kill(s), lambda lab, p, s: boot(lab, s)),
         Fault("cut-primary-site", lambda lab, p, s: lab.cut(site(p)), heal),
         Fault("cut-link-datacenters", lambda lab, p, s: lab.cut_link(*DATACENTERS), heal),
@@ -207,7 +222,7 @@ def run_fault(lab: Lab, fault: Fault, log: Path) -> Outcome:
     seconds = fault.total or LONGEST_LOAD_SECONDS
     with Load(lab, log, seconds, orders=4 * share, reads=8 * share, users=round(100 * share)) as load:
         time.sleep(5)
-        fault.begin(lab, leader, follower)
+        boot_wait = fault.begin(lab, leader, follower) or 0.0
         time.sleep(fault.hold)
         fault.end(lab, leader, follower)
         if fault.total is None:
@@ -228,4 +243,5 @@ def run_fault(lab: Lab, fault: Fault, log: Path) -> Outcome:
         quiet_after,
         load.summary(),
         share,
+        boot_wait,
     )
