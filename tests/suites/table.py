@@ -205,7 +205,9 @@ SUITES = (
     target("console", "console store_queries dashboards channel", Needs.OBSERVED),
     target("observe", "prometheus alert grafana logs journal exporter", Needs.OBSERVED, "observability"),
     # With metrics and logs, the idle hosts take 1.2 of two slow cores, and too little is left for users who order.
-    *each_file("faults", "timeout postgres rabbitmq redis haproxy", "--rounds=1", unobserved="faults"),
+    *each_file(
+        "faults", "timeout postgres rabbitmq redis haproxy", "--rounds=1", unobserved="faults removed-wal"
+    ),
     *each_file(
         "replace",
         "postgres redis pgbackrest backup_copy restore remove_host replace_ updates",
