@@ -8,12 +8,13 @@ import pytest
 
 from tests.support.playbook import ROOT
 
+SCRIPT = ROOT / "roles/postgres/files/fetch_wal"
 SEGMENT = "000000010000000000000009"
 
 
 def fetch(folder, file=SEGMENT):
     """Run it on a host without Postgres: it complains if it gets as far as asking the primary."""
-    command = ["sh", str(ROOT / "roles/postgres/files/fetch_wal"), file, "pg_wal/RECOVERYXLOG", "30"]
+    command = ["sh", str(SCRIPT), file, "pg_wal/RECOVERYXLOG", "30"]
     (folder / "pg_wal").mkdir(exist_ok=True)
     done = subprocess.run(
         command,
@@ -66,6 +67,22 @@ def test_streaming_between_two_calls_begins_the_wait_again(tmp_path, file, writt
     fetch(tmp_path)
     began, last = map(int, state.read_text().split())
     assert began == (last if waits_again else now - 45)
+
+
+def test_a_fetched_segment_does_not_begin_the_wait_again(tmp_path):
+    # The primary has no segment, and the backups have all. The pause is longer than a tick of the files' clock.
+    for name, text in {"postgres": "", "psql": "echo 0", "pgbackrest": 'sleep 0.05; echo "$3" >"$4"'}.items():
+        (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
+        (tmp_path / name).chmod(0o755)
+    script = SCRIPT.read_text().replace("/usr/lib/postgresql/17/bin", ".").replace("/usr/bin/", "./")
+    environment = {"XDG_RUNTIME_DIR": ".", "PATH": ".:/usr/bin:/bin"}
+    now = int(time.time())
+    (tmp_path / "not-streaming").write_text(f"{now - 45} {now}\n")
+    (tmp_path / "pg_wal").mkdir()
+    for file in (SEGMENT, "00000001000000000000000A"):
+        command = ["sh", "-c", script, "fetch_wal", file, f"pg_wal/{file}", "30"]
+        subprocess.run(command, cwd=tmp_path, env=environment, check=True)
+        assert (tmp_path / "pg_wal" / file).read_text() == f"{file}\n"
 
 
 def test_histories_come_from_the_primary(tmp_path):
