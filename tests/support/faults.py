@@ -12,7 +12,7 @@ from tests.bench.machine import speed
 from tests.support.cluster import MONITOR_PORT, primary, standby, wait_settled
 from tests.support.disk import FILL_DISK, FREE_DISK
 from tests.support.hosts import APP_HOSTS, BROKERS, DATACENTERS, EDGES, WITNESS, site
-from tests.support.load import Load
+from tests.support.load import ORDERS, READS, USERS, Load
 from tests.support.orderflow import check
 from tests.support.orderstate import found, payment_gap, queue_leaders, stock, wait_members, wait_quiet
 from tests.support.playbook import playbook
@@ -22,7 +22,7 @@ HOLD_SECONDS = 20.0
 LONGEST_LOAD_SECONDS = 1800.0
 # Postgres stops after its archiver. A failed attempt takes pgBackRest's archive-timeout, and a second of pause.
 ARCHIVE_ATTEMPT_SECONDS = 2.0
-# The `speed` of the machine on which the guarantees were measured.
+# The `speed` of the machine on which the guarantees were measured, rounded up.
 USUAL_MACHINE_SECONDS = 0.35
 
 
@@ -220,7 +220,7 @@ def run_fault(lab: Lab, fault: Fault, log: Path) -> Outcome:
     before = stock(lab)
     share = load_share(speed())
     seconds = fault.total or LONGEST_LOAD_SECONDS
-    with Load(lab, log, seconds, orders=4 * share, reads=8 * share, users=round(100 * share)) as load:
+    with Load(lab, log, seconds, ORDERS * share, READS * share, round(USERS * share)) as load:
         time.sleep(5)
         boot_wait = fault.begin(lab, leader, follower) or 0.0
         time.sleep(fault.hold)

@@ -15,6 +15,8 @@ from tests.support.ledger import Ledger, check
 
 PROGRAM = (Path(__file__).parent / "shopload.py").read_text()
 READY_TIMEOUT = 120.0
+# The full load: orders and reads per second, and the accounts that make them.
+ORDERS, READS, USERS = 4.0, 8.0, 100
 
 
 def config(lab: Lab, **more: Any) -> dict[str, Any]:
@@ -42,9 +44,9 @@ class Load:
         lab: Lab,
         log: Path,
         seconds: float,
-        orders: float = 4.0,
-        reads: float = 8.0,
-        users: int = 100,
+        orders: float = ORDERS,
+        reads: float = READS,
+        users: int = USERS,
         pages: float = 0.0,
         patience: float = 5.0,
         health_checks: bool = False,
