@@ -1,7 +1,7 @@
 ---
 namespace: tandem
 name: platform
-version: 0.3.0-dev
+version: 0.3.0
 readme: README.md
 authors:
   - The Tandem authors
