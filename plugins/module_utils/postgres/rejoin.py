@@ -17,7 +17,7 @@ from .node import Here
 
 PG_AUTOCTL = "/usr/bin/pg_autoctl"
 RECOVERY_SQL = "select pg_is_in_recovery()"
-DISABLED = "PG_AUTOCTL_MONITOR_DISABLED"
+DISABLED = "PG_AUTOCTL_DISABLED"  # in place of the monitor's address
 STREAMING_S = 30
 REPORT_S = 5  # a keeper reports every second
 SENDER_SQL = "select sender_host from pg_stat_wal_receiver where status = 'streaming'"

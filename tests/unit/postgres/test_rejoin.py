@@ -55,7 +55,7 @@ def spb(monkeypatch: Any, tmp_path: Any, node: Any) -> Any:
         here.said[rejoin.RECOVERY_SQL] = [(recovery,)]
         here.said[rejoin.SENDER_SQL] = said.get("sender", [])
         if left:
-            config.write_text(f"monitor = {rejoin.DISABLED}")
+            config.write_text("monitor = PG_AUTOCTL_DISABLED")
         done.clear()
         assert rejoin.register(here, primary, "URI", 0.5, predict=False) == bool(done)
         return done
