@@ -170,9 +170,22 @@ def registered(instance: Instance) -> list[cluster.Node]:
     return cluster.nodes_from(rows)
 
 
+def refuse_third_node(instance: Instance, nodes: Sequence[cluster.Node]) -> None:
+    """Raise HostError if the monitor knows two other nodes: the guarantees hold only for a pair."""
+    others = [node for node in nodes if (node.host, node.port) != (instance.address, instance.port)]
+    if len(others) > 1:
+        pair = " and ".join(f"{node.name} ({node.host})" for node in others)
+        raise host.HostError(
+            f"{instance.name} would be a third node of Postgres, beside {pair}. Nothing was changed here. Next: write "
+            "the former hosts into the group data again, and run `tandem deploy`. A host that replaces a lost one "
+            "needs its name and address (docs/how-to/replace-hosts.md)"
+        )
+
+
 def create_node(instance: Instance) -> None:
     """Create a data node: the first one creates the database, later ones copy it from the primary."""
     nodes = registered(instance)
+    refuse_third_node(instance, nodes)
     resuming = (instance.state_directory / "pg_autoctl.init").exists()
     mine = [node for node in nodes if (node.host, node.port) == (instance.address, instance.port)]
     others = [node for node in nodes if node not in mine]
@@ -226,6 +239,7 @@ def start_cluster(instance: Instance) -> None:
 def leave_cluster(instance: Instance) -> None:
     """Remove a standby from the cluster while it still runs, so that no commit waits for it when it stops."""
     nodes = registered(instance)
+    refuse_third_node(instance, nodes)  # before its data is erased
     refusal = cluster.may_replace(nodes, instance.address, instance.port)
     if refusal:
         raise host.HostError(
