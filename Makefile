@@ -124,7 +124,7 @@ kills: setup ## Kill deploy, grow, secrets rotate and restore at random tasks on
 	@$(PYTEST) tests/kills -v -s -x --seed $(SEED) --seeds $(ROUNDS) --minutes $(MINUTES)
 
 .PHONY: upgrade
-upgrade: setup packages ## Deploy an earlier version on a new lab (DEPLOYED=99bccd7d or ed14efa), store data, upgrade under load, and test the data; some tests with TESTS="releases messages"
+upgrade: setup packages ## Deploy an earlier version on a new lab (DEPLOYED=8382da88, 99bccd7d or ed14efa), store data, upgrade under load, and test the data; some tests with TESTS="releases messages"
 	@$(PYTEST) tests/upgrade -v -s $(if $(DEPLOYED),--deployed $(DEPLOYED)) $(if $(TESTS),-k '$(subst $(space), or ,$(strip $(TESTS)))')
 
 .PHONY: replace

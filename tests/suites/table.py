@@ -142,6 +142,7 @@ SUITES = (
     Suite("vm", ("make", "vm-test"), ("tests/vm/", "roles/base/"), by_hand=True),
     target("s3", "s3_client backup_copy secrets/bucket"),
     Suite("kills", ("make", "kills", "ROUNDS=1"), ("tests/kills/",), ("playbooks/", "rotation", "restore")),
+    upgrade("8382da88"),
     upgrade("99bccd7d"),
     upgrade("ed14efa"),
     *map(role, ROLES),

@@ -24,19 +24,22 @@ from tests.support.playbook import ROOT, Run
 from tests.support.versions import Version, installed_releases, unpack
 
 FOLDER = ROOT / ".cache" / "upgrade"
-FORMAT_1, FORMAT_2 = "ed14efa", "99bccd7d"
+# The released commits, by the format in which they store data.
+FORMATS = {1: "ed14efa", 2: "99bccd7d", 3: "8382da88"}
 
 
 def pytest_addoption(parser):
-    parser.addoption("--deployed", metavar="COMMIT", default=FORMAT_2, help="the earlier version")
+    parser.addoption("--deployed", metavar="COMMIT", default=FORMATS[3], help="the earlier version")
 
 
 def pytest_collection_modifyitems(config, items):
-    command = ["git", "merge-base", "--is-ancestor", config.getoption("--deployed"), FORMAT_1]
-    if subprocess.run(command, cwd=ROOT, check=False).returncode == 0:
-        later = [item for item in items if item.get_closest_marker("format2")]
-        config.hook.pytest_deselected(items=later)
-        items[:] = [item for item in items if item not in later]
+    """Deselect the tests of the formats after that of the earlier version."""
+    for number, commit in FORMATS.items():
+        command = ["git", "merge-base", "--is-ancestor", config.getoption("--deployed"), commit]
+        if subprocess.run(command, cwd=ROOT, check=False).returncode == 0:
+            later = [item for item in items if item.get_closest_marker(f"format{number + 1}")]
+            config.hook.pytest_deselected(items=later)
+            items[:] = [item for item in items if item not in later]
 
 
 def functions(request, name):

@@ -14,6 +14,13 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.derivation.derive 
 
 Platform = Mapping[str, Any]
 KEY = "-----BEGIN PGP PUBLIC KEY BLOCK-----\n\nmDMEZ\n-----END PGP PUBLIC KEY BLOCK-----\n"
+TEXTS = {
+    r"\.asc$": KEY,
+    r"\.lock$": "gunicorn==23.0\npika==1.4\n",
+    r"dashboards/.*\.json$": '{"title": "Sales"}',
+    r"\.html$": "<h1>Sorry</h1>",
+    r"Dockerfile$": "FROM scratch\n",
+}
 
 
 class AnyFiles:
@@ -23,17 +30,21 @@ class AnyFiles:
         return True
 
     def text(self, path: str) -> str:
-        return (
-            KEY if path.endswith(".asc") else "gunicorn==23.0\npika==1.4\n" if path.endswith(".lock") else ""
-        )
+        return next((text for pattern, text in TEXTS.items() if re.search(pattern, path)), "")
 
     def start(self, path: str, size: int) -> bytes:
         return b""
 
     def names(self, folder: str) -> list[str]:
-        # Programs, env files and SQL files are no folders.
-        program = re.search(r"\.gz$|\.env$|\.sql$|downloads/|checksum$", folder)
-        return [] if program else ["pyproject.toml", "requirements.lock"]
+        # These are no folders.
+        program = re.search(r"\.gz$|\.env$|\.sql$|\.py$|Dockerfile$|downloads/|checksum$", folder)
+        if program:
+            return []
+        return (
+            ["index.html"]
+            if folder.endswith("/site")
+            else ["Dockerfile", "pyproject.toml", "requirements.lock"]
+        )
 
 
 def whole(example: Platform, platforms: Mapping[str, Platform]) -> dict[str, Any]:

@@ -27,7 +27,10 @@ ROOT = Path(__file__).resolve().parents[3]
 RELEASED = Path(__file__).parent / "released"
 INVENTORIES = ("example/three-hosts", "example/full", "lab", "lab-full")
 BLOCK = re.compile(r"^( *)```(?P<language>\w*)\n(?P<text>.*?)^ *```", re.MULTILINE | re.DOTALL)
-COMMAND = re.compile(r"^(tandem [a-z]|ansible-playbook tandem\.platform\.)")
+# It ends before a comment, a redirection, a pipe or a colon, unless they are in quotes.
+COMMAND = re.compile(
+    r"""(tandem [a-z]|ansible-playbook tandem\.platform\.)('[^']*'|"[^"]*"|(?!\s+[#<>|&]|: )[^'"])*"""
+)
 # For entries that show only some keys, and for anchors that are defined elsewhere.
 REST = {"app": "apps/example", "hosts": "app", "port": 5900}
 ANCHORS = "x-web: &web {hosts: app, restart: always}\n"
@@ -163,7 +166,10 @@ def read(text: str) -> dict[str, Any]:
     variables = {
         key: value for key, value in data.items() if key == "services" or key.startswith("platform_")
     }
-    return variables or {"services": data}
+    if variables:
+        return variables
+    # Keys of one entry are indented by four spaces.
+    return {"services": {"example": data} if text.startswith(" " * 4) else data}
 
 
 def with_example(name: str, platform: dict[str, Any], variables: dict[str, Any]) -> Iterator[dict[str, Any]]:
@@ -175,12 +181,19 @@ def with_example(name: str, platform: dict[str, Any], variables: dict[str, Any])
         yield example
         return
     full = {
-        key: entry if key.startswith("x-") or "part_of" in entry else {**REST, **entry}
+        key: entry if key.startswith("x-") or "part_of" in entry else completed(entry)
         for key, entry in entries.items()
     }
     yield example | {"services": full}
     yield example | {"override": entries}
     yield example | {"services": {**platform["services"], **full}}
+
+
+def completed(entry: dict[str, Any]) -> dict[str, Any]:
+    """Return an entry with the keys that it needs."""
+    rest = {"routes": ["/example/"]} if entry.keys() & {"static_files", "uploads"} else {}
+    rest |= {key: value for key, value in REST.items() if key != "app" or "image" not in entry}
+    return entry if entry.get("static") else rest | entry
 
 
 def documented_commands(here: Path) -> Iterator[str]:
@@ -189,7 +202,7 @@ def documented_commands(here: Path) -> Iterator[str]:
         text = path.read_text()
         found = [line.strip() for block in BLOCK.finditer(text) for line in block["text"].splitlines()]
         found += re.findall(r"`([^`\n]+)`", text)
-        yield from (re.split(r"\s+[#<|]|: ", line)[0] for line in found if COMMAND.match(line))
+        yield from (command[0].strip() for line in found if (command := COMMAND.match(line)))
 
 
 if __name__ == "__main__":

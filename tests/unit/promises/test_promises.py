@@ -60,7 +60,9 @@ def test_an_inventory_is_accepted_and_its_services_receive_what_they_did(release
     assert not any(missing.values()), missing
 
 
-COMMANDS = [line for release in RELEASED for line in (release / "commands.txt").read_text().splitlines()]
+COMMANDS = sorted(
+    {line for release in RELEASED for line in (release / "commands.txt").read_text().splitlines()}
+)
 
 
 @pytest.mark.parametrize("line", COMMANDS)
