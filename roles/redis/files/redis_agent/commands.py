@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import time
 from contextlib import closing, suppress
@@ -19,6 +20,16 @@ BACKUP = "backup"  # the folder that restic backs up
 # So much newer than the row that no change of the other host meanwhile is newer still.
 EPOCHS_AHEAD = 1000
 RESTART_SECONDS = 120
+# Valkey refuses the versions from this one on (Redis 7.4), although most of their content is the same.
+FOREIGN_VERSION = 12
+# So such a file gets Valkey's header, and a field that Valkey ignores, whose value ends with the 9 bytes of the former
+# header. The last 8 bytes here are the CRC-64 of those before: that sets it back to 0, so the file's checksum holds.
+OWN_HEADER = b"VALKEY080\xfa\x04from\x11" + bytes.fromhex("877578799307945c")
+# By the type in a dump.
+NEWER_DATA = {
+    **dict.fromkeys((22, 23, 24, 25), "a hash whose fields expire"),
+    **dict.fromkeys((26, 27), "a stream of Redis 8.6 or later"),
+}
 
 
 def dump(instance: Instance) -> str:
@@ -73,22 +84,36 @@ def load(instance: Instance, file: Path, settings: Settings) -> str:
 
 def _convert(source: Path, target: Path, parameters: dict[str, str]) -> int:
     """Load a file in another process, write it in the format of this Valkey, and return the number of keys."""
-    with source.open("rb") as file:
-        if file.read(5) != b"REDIS":
-            raise ValkeyError("the file is no dump.rdb. Create one with `redis-cli --rdb dump.rdb`")
-    shutil.copyfile(source, target)
+    _copy_dump(source, target)
     place = ("--dir", str(target.parent), "--dbfilename", target.name)
-    # Redis 7.4 and later write a newer version, which mostly has the same content.
-    with valkey.trial(*place, "--rdb-version-check", "relaxed") as connection:
-        info = connection.info("memory", "keyspace")
-        if int(info["used_memory"]) > int(parameters["maxmemory"]):
-            raise ValkeyError(
-                f"the data needs {info['used_memory_human']}. Raise redis.memory, and deploy first"
-            )
-        connection.call("SAVE")
+    try:
+        with valkey.trial(*place, "--rdb-version-check", "relaxed") as connection:
+            info = connection.info("memory", "keyspace")
+            if int(info["used_memory"]) > int(parameters["maxmemory"]):
+                raise ValkeyError(
+                    f"the data needs {info['used_memory_human']}. Raise redis.memory, and deploy first"
+                )
+            connection.call("SAVE")
+    except ValkeyError as error:
+        if not (found := re.search(r"Unknown RDB encoding type (\d+)|no matching module", str(error))):
+            raise
+        what = NEWER_DATA.get(int(found[1]), f"data of type {found[1]}") if found[1] else "data of a module"
+        raise ValkeyError(
+            f"the file has {what}, which this Valkey can't load. Nothing was changed. Next: load the file into a "
+            "spare server of its own version, delete that data there, and save it again"
+        ) from None
     return sum(
         int(text.split(",")[0].removeprefix("keys=")) for text in info.values() if text.startswith("keys=")
     )
+
+
+def _copy_dump(source: Path, target: Path) -> None:
+    """Copy an RDB file, with a header that Valkey accepts."""
+    with source.open("rb") as old, target.open("wb") as new:
+        if not (header := re.fullmatch(rb"REDIS(\d{4})|VALKEY\d{3}", old.read(9))):
+            raise ValkeyError("the file is no dump.rdb. Create one with `redis-cli --rdb dump.rdb`")
+        new.write((OWN_HEADER if int(header[1] or 0) >= FOREIGN_VERSION else b"") + header[0])
+        shutil.copyfileobj(old, new)
 
 
 def promote(instance: Instance, settings: Settings) -> None:
