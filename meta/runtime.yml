@@ -5,6 +5,7 @@ plugin_routing:
     # Modules without an action plugin of their own.
     alert_silence: &usual {action_plugin: tandem.platform.module}
     cache_purge: *usual
+    data_users: *usual
     deployment_record: *usual
     find_paths: *usual
     firewall: *usual
@@ -28,6 +29,7 @@ plugin_routing:
     rabbitmq_restart: *usual
     reboot_reasons: *usual
     redis_status: *usual
+    release_history: *usual
     service_cleanup: *usual
     service_command: *usual
     service_migrations: *usual

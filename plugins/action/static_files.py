@@ -14,10 +14,23 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 from ansible_collections.tandem.platform.plugins.module_utils.edge.static_sets import FILES
+from ansible_collections.tandem.platform.plugins.module_utils.services import rollback_order
 from ansible_collections.tandem.platform.plugins.plugin_utils.actions.bundles import execute_with_bundle
 from ansible_collections.tandem.platform.plugins.plugin_utils.actions.host_action import HostAction
 
 MODULE = "tandem.platform.static_files"
+
+
+def for_rollbacks(wanted: dict[str, str], hostvars: Any, keep: int) -> dict[str, list[str]]:
+    """Return by name in `wanted` the releases to which rollbacks return once the wanted one is deployed."""
+    deployed = {name: release for name, release in wanted.items() if release}
+    states = [hostvars[host].get("host_state") or {} for host in hostvars] if deployed else []
+    found = {}
+    for name, release in deployed.items():
+        hosts = [one for state in states if (one := state.get("releases", {}).get(name.removesuffix(FILES)))]
+        # The files come before the release starts, so the running one stays in addition to the next to return to.
+        found[name] = sorted(rollback_order.needed(hosts, max(keep, 2), release))
+    return found
 
 
 class ActionModule(HostAction):
@@ -45,6 +58,7 @@ class ActionModule(HostAction):
         earlier = [name for name in wanted if wanted[name] and not archives[name]]
         sites = [name for name, release in releases.items() if release.get("site")]
         parameters = {"wanted": wanted, "sites": sites, "earlier": earlier, "keep": arguments["keep"]}
+        parameters["needed"] = for_rollbacks(wanted, variables.get("hostvars", {}), arguments["keep"])
         answer = self._execute_module(module_name=MODULE, module_args=parameters, task_vars=variables)
         if answer.get("missing") and not self._task.check_mode and not answer.get("failed"):
             answer = self._place(

@@ -53,6 +53,10 @@ last_deployments:
   description: By service the last deployment of another release to this host; for M(tandem.platform.build_releases).
   type: dict
   returned: always
+releases:
+  description: As of M(tandem.platform.release_history); for M(tandem.platform.static_files).
+  type: dict
+  returned: always
 machine:
   description: The host's machine, as printed by C(uname -m).
   type: str
@@ -72,10 +76,10 @@ def main() -> None:
     try:
         request = json.loads(module.params["request"])
         found = state.read(**request) if request["paths"] else {}
-        deployments = history.last_deployments()
+        services = {"last_deployments": history.last_deployments(), "releases": history.overview()}
     except OSError as error:
         module.fail_json(msg=f"the state of this host could not be read: {error}")
-    module.exit_json(changed=False, state=found, last_deployments=deployments, machine=platform.machine())
+    module.exit_json(changed=False, state=found, machine=platform.machine(), **services)
 
 
 if __name__ == "__main__":

@@ -25,7 +25,7 @@ description:
   - Drains and stops deployed services that are not listed, and removes their units,
     environments, credentials and releases. Their data, logs and Unix users are kept; the result
     lists them with the commands that remove them.
-  - Removes unused revisions, and old releases except the newest ones.
+  - Removes unused revisions, and old releases except the newest ones and those to which rollbacks return.
 options:
   services:
     description: Names of the services that run on this host.
@@ -48,6 +48,11 @@ options:
     description: Number of old releases of a service to keep.
     type: int
     default: 3
+  other_hosts:
+    description: For each other host, C(releases) of the result of M(tandem.platform.release_history).
+    type: list
+    elements: dict
+    default: []
   drain_seconds:
     description: As of M(tandem.platform.instances).
     type: float
@@ -107,7 +112,8 @@ def run(parameters: dict[str, Any], check_mode: bool) -> dict[str, Any]:
     names = services_to_remove(parameters)
     manifests = {name: host.manifest(name) for name in names}
     only_these = parameters["remove"] or parameters["replaced_by"]
-    paths = [] if only_these else cleanup.unused(parameters["services"], managers, parameters["keep"])
+    keep, others = parameters["keep"], parameters["other_hosts"]
+    paths = [] if only_these else cleanup.unused(parameters["services"], managers, keep, others)
     lines = {name: cleanup.kept(name, manifests[name]) for name in names}
     if (names or paths) and not check_mode:
         with host.exclusive():
@@ -130,6 +136,7 @@ def main() -> None:
             "remove": {"type": "list", "elements": "str", "default": []},
             "replaced_by": {"type": "list", "elements": "dict", "default": []},
             "keep": {"type": "int", "default": 3},
+            "other_hosts": {"type": "list", "elements": "dict", "default": []},
             "drain_seconds": {"type": "float", "default": 30},
             "notice_seconds": {"type": "float", "default": 5},
             "haproxy_socket": {"type": "path", "default": "/run/haproxy/admin.sock"},

@@ -33,6 +33,7 @@ description:
     atomically, after all of them are on disk.
   - Files of older releases are kept for a while, because browsers still show pages that refer to them; of static sites
     only scripts, styles and fonts.
+  - The files of the releases to which rollbacks return are kept, if M(tandem.platform.host_state) has run on the hosts.
   - Files of services that are not listed are removed.
 options:
   releases:
@@ -58,6 +59,10 @@ options:
     type: list
     elements: str
     default: []
+  needed:
+    description: Set by the action plugin; not for playbooks.
+    type: dict
+    default: {}
   bundle:
     description: Set by the action plugin; not for playbooks.
     type: path
@@ -92,14 +97,16 @@ def run(
     bundle: str | None,
     check_mode: bool,
     earlier: Collection[str] = (),
+    needed: dict[str, list[str]] | None = None,
 ) -> dict[str, Any]:
     """Return what changes; make the changes once everything that is missing is here.
 
     `wanted`: a release's id by service, empty where the release has no files; `sites`: which are static sites;
-    `earlier`: which return to a release after a rollback. The controller does not send its files again.
+    `earlier`: which return to a release after a rollback. The controller does not send its files again, and
+    they lose none. `needed`: by service the releases to which rollbacks return.
     """
     releases = {name: one for name, one in wanted.items() if one and (name not in earlier or has(name, one))}
-    changes = plan(releases, wanted, keep, sites=sites)
+    changes = plan(releases, wanted, keep, sites=sites, needed={**(needed or {}), **dict.fromkeys(earlier)})
     missing = [change.service for change in changes if change.missing]
     if changes and not check_mode and (bundle or not missing):
         apply(changes, Path(bundle) if bundle else None)
@@ -125,6 +132,7 @@ def main() -> None:
             "wanted": {"type": "dict"},
             "sites": {"type": "list", "elements": "str", "default": []},
             "earlier": {"type": "list", "elements": "str", "default": []},
+            "needed": {"type": "dict", "default": {}},
             "bundle": {"type": "path"},
         },
         supports_check_mode=True,
@@ -140,6 +148,7 @@ def main() -> None:
             parameters["bundle"],
             module.check_mode,
             parameters["earlier"],
+            parameters["needed"],
         )
     except (StaticError, OSError) as error:
         module.fail_json(msg=f"The static files could not be installed. {error}")

@@ -173,6 +173,34 @@ def test_all_services_that_do_not_start_or_do_not_answer_are_named(user, deploye
         deploy(user, "--yes")
 
 
+def test_a_rollback_returns_to_the_good_release_after_three_bad_ones(lab, user):
+    entry = {"app": "../letters", "hosts": "app", "wsgi": "app:app", "health": "tcp", "port": 6200}
+    entry |= {"hostnames": ["letters.example.org"], "routes": ["/"], "static_files": {"/files/": "public"}}
+
+    def release(letter, *arguments):
+        code = f"def app(request, start):\n    start('200 OK', [])\n    return [b'{letter}']\n"
+        projects.write(
+            user.home / "letters", {"requirements.lock": "", "app.py": code, "public/a.txt": letter}
+        )
+        deploy(user, *arguments)
+
+    change(user.folder, lambda services: services.update(letters=entry))
+    try:
+        release("A")
+        for letter in "BCD":
+            release(letter, "letters")
+            user.tandem("rollback", "letters")
+        release("E", "letters")
+        deploy(user)
+        assert user.tandem("releases", "letters").shown.count("rolled back") == 3
+        user.tandem("rollback", "letters")
+        client = browser(lab, user, "letters.example.org")
+        assert [client.ask("GET", path).text for path in ("/", "/files/a.txt")] == ["A", "A"]
+    finally:
+        change(user.folder, lambda services: services.pop("letters"))
+        deploy(user, "--yes")
+
+
 # -- generated projects --------------------------------------------------------------------------------
 
 

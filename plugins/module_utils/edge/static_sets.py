@@ -68,27 +68,32 @@ def plan(
     old: int,
     root: Path = ROOT,
     sites: Collection[str] = (),
+    needed: Mapping[str, Collection[str] | None] | None = None,
 ) -> list[Change]:
     """Return what has to change.
 
     `releases`: the wanted release of every service that has files; `plain`: services whose release has none, which
     keep what older releases left. All other services lose their files. `old`: how many older releases stay. `sites`:
-    those of the services that are static sites.
+    those of the services that are static sites. `needed`: by service the releases that stay, too; None for all.
     """
     folders = [root / "static-sets", root / "static", root / "sites", root / "files"]
     known = {path.name for folder in folders if folder.is_dir() for path in folder.iterdir()}
     stay = {*releases, *plain}
     gone = [Change(service, (), False) for service in sorted(known - stay)]
     changes = [
-        _change(service, releases[service], old, root, service in sites) for service in sorted(releases)
+        _change(service, release, old, root, service in sites, (needed or {}).get(service, ()))
+        for service, release in sorted(releases.items())
     ]
     return gone + [change for change in changes if change.missing or not _is_done(change, root)]
 
 
-def _change(service: str, release: str, old: int, root: Path, is_site: bool) -> Change:
+def _change(
+    service: str, release: str, old: int, root: Path, is_site: bool, needed: Collection[str] | None
+) -> Change:
     place = root / "static-sets" / service
     others = [name for name in _kept(place) if name != release and (place / "sets" / name).is_dir()]
-    return Change(service, (release, *others[:old]), not (place / "sets" / release).is_dir(), is_site)
+    stay = [name for name in others if name in others[:old] or needed is None or name in needed]
+    return Change(service, (release, *stay), not (place / "sets" / release).is_dir(), is_site)
 
 
 def _kept(place: Path) -> list[str]:

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from ..postgres.databases import removal_command
-from . import host, releases, timers
+from . import history, host, releases, rollback_order, timers
 from .instances import Instance, Systemd, SystemdError
 from .managers import Managers
 from .plan import Expected
@@ -147,10 +147,13 @@ def _remove(path: Path) -> None:
         shutil.rmtree(path)
 
 
-def unused(names: Iterable[str], managers: Managers, keep: int) -> list[Path]:
+def unused(
+    names: Iterable[str], managers: Managers, keep: int, others: Sequence[Mapping[str, Any]] = ()
+) -> list[Path]:
     """Return what nothing needs: revisions, releases beyond the `keep` newest old ones, leftovers.
 
-    A release is needed by the service it was built for and by the service's parts.
+    A release is needed by the service it was built for and by the service's parts, and for the next `keep`
+    rollbacks. `others`: `history.overview` of the other hosts.
     """
     listed = [name for name in names if (host.SETTINGS / name / "manifest.json").exists()]
     manifests = {name: host.manifest(name) for name in listed}
@@ -178,8 +181,12 @@ def unused(names: Iterable[str], managers: Managers, keep: int) -> list[Path]:
             needed.setdefault(other, set()).add(release)
         folders = (host.SETTINGS / name / "revisions").glob("*")
         paths += [path for path in sorted(folders) if path.name not in revisions]
+    overviews = [history.overview(releases.ROOT), *others]
     for owner in sorted(set(needed) - unknown):
-        paths += releases.superfluous(owner, needed[owner], keep, releases.ROOT)
+        hosts = [one[owner] for one in overviews if owner in one]
+        for_rollbacks = rollback_order.needed(hosts, keep)
+        old = releases.superfluous(owner, needed[owner], keep, releases.ROOT)
+        paths += [path for path in old if path.name not in for_rollbacks]
     if not any(manifest.get("autoscale") for manifest in manifests.values()):
         paths += _controller(managers.systemd)
     return [*paths, *_orphans(), *releases.leftovers(releases.ROOT)]

@@ -10,10 +10,11 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from . import host
 from .releases import ROOT, installed
 
 KEPT = 100
@@ -47,11 +48,23 @@ def _write(service: str, deployments: Sequence[Mapping[str, Any]], root: Path) -
     path = _file(service, root)
     path.parent.mkdir(parents=True, exist_ok=True)
     temporary = path.with_name(".new-history")
-    lines = [json.dumps(item, sort_keys=True) for item in deployments[-KEPT:]]
+    kept = [*_last_naming(installed(service, root), deployments[:-KEPT]), *deployments[-KEPT:]]
+    lines = [json.dumps(item, sort_keys=True) for item in kept]
     with temporary.open("w", encoding="utf-8") as file:
         print(*lines, sep="\n", file=file, flush=True)
         os.fsync(file.fileno())
     temporary.replace(path)
+
+
+def _last_naming(releases: Collection[str], deployments: Sequence[Mapping[str, Any]]) -> list[Any]:
+    """Return the deployments that say last what became of these releases."""
+    last = {
+        name: number
+        for number, item in enumerate(deployments)
+        for name in (item["release"], *item["rejected"])
+        if name in releases
+    }
+    return [deployments[number] for number in sorted(set(last.values()))]
 
 
 def record_all(services: Sequence[Mapping[str, Any]], run: Mapping[str, Any], root: Path = ROOT) -> None:
@@ -79,6 +92,22 @@ def summary(service: str, root: Path = ROOT) -> dict[str, Any]:
         "deployments": read(service, root),
         "installed": {name: description(service, name, root) for name in installed(service, root)},
     }
+
+
+def overview(root: Path = ROOT) -> dict[str, dict[str, Any]]:
+    """Return by service what `rollback_order` needs of this host."""
+    found = {}
+    for name in host.deployed():
+        try:
+            manifest = host.manifest(name)
+        except host.HostError:
+            # The deployment that reads this replaces a damaged manifest.
+            continue
+        service = manifest.get("release_of") or name
+        ids = installed(service, root)
+        deployments = _last_naming(ids, read(service, root))
+        found[service] = {"deployed": manifest["release"], "installed": ids, "deployments": deployments}
+    return found
 
 
 def last_deployments(root: Path = ROOT) -> dict[str, dict[str, Any]]:

@@ -9,8 +9,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ...module_utils.services import rollback_order
 from ...module_utils.times import iso
-from ..releases.rollbacks import merged
 from .columns import in_columns
 
 INSTANCE_COLUMNS = ("host", "instance", "state", "revision", "release", "since", "memory", "note")
@@ -139,8 +139,8 @@ def _deployments(hosts: Releases, limit: int) -> list[Deployment]:
 
 
 def _of_service(service: str, hosts: Releases) -> list[Deployment]:
-    deployments = merged(hosts.values())[::-1]
-    rejected = deployments[0]["rejected"] if deployments else []
+    deployments = rollback_order.merged(hosts.values())[::-1]
+    rejected = rollback_order.rejected(reversed(deployments))
     # Deployed before deployments were recorded.
     known = {item["release"] for item in deployments}
     older = dict.fromkeys(name for host in hosts.values() for name in host["installed"] if name not in known)
@@ -168,7 +168,7 @@ def _of_service(service: str, hosts: Releases) -> list[Deployment]:
     return found
 
 
-def _state(release: str, rejected: Sequence[str], hosts: Releases) -> str:
+def _state(release: str, rejected: set[str], hosts: Releases) -> str:
     """Return the state of a release that is not deployed."""
     if not all(release in found["installed"] for found in hosts.values()):
         return "removed"

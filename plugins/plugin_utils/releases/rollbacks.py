@@ -13,25 +13,13 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from ...module_utils.services import rollback_order
+
 Deployment = Mapping[str, Any]
 
 
 class RollbackError(Exception):
     """There is no release to return to; the message contains the releases that there are."""
-
-
-def merged(hosts: Iterable[Mapping[str, Any]]) -> list[dict[str, Any]]:
-    """Return the deployments of a service on all hosts, each once, the oldest first; failed if it did on any host.
-
-    `hosts`: for each host, `releases` of `tandem.platform.service_status` for this service.
-    """
-    # A deployment has the same time on all hosts.
-    found: dict[tuple[int, str], dict[str, Any]] = {}
-    for host in hosts:
-        for item in host["deployments"]:
-            key = (item["time"], item["release"])
-            found[key] = found.get(key, {}) | item
-    return [found[key] for key in sorted(found)]
 
 
 def batch(service: Mapping[str, Any]) -> str:
@@ -60,15 +48,11 @@ def select(service: str, wanted: str, hosts: Mapping[str, Mapping[str, Any]]) ->
     `hosts`: by host, `releases` of `tandem.platform.service_status` for this service. Raises `RollbackError`.
     """
     found = list(hosts.values())
-    deployments = merged(found)
+    deployments = rollback_order.merged(found)
     last = {item["release"]: item for item in deployments}
     present = {host["deployed"] for host in found}
-    rejected = set(deployments[-1]["rejected"]) if deployments else set()
-    failed = {name for name, item in last.items() if item.get("failed")}
-    # The latest first; installed releases without a record were deployed by an older version of the platform.
-    order = [*reversed(_in_order(deployments)), *found[0]["installed"]]
-    available = [name for name in dict.fromkeys(order) if all(name in host["installed"] for host in found)]
-    earlier = [name for name in available if name not in present | rejected | failed]
+    available = rollback_order.available(found)
+    earlier = rollback_order.targets(found)
     matching = [name for name in available if name.startswith(wanted)] if wanted else earlier[:1]
     if len(matching) != 1:
         what = (
@@ -79,21 +63,13 @@ def select(service: str, wanted: str, hosts: Mapping[str, Mapping[str, Any]]) ->
             f"{service}: {what}. Releases to return to: {names}. Next: choose one of them, or deploy the earlier code"
         )
     release = matching[0]
+    replaced = {*present, *(deployments[-1]["rejected"] if deployments else [])}
     return Target(
         release,
         found[0]["installed"][release],
         str(last[release]["commit"]) if release in last else "",
-        sorted((rejected | present) - {release}),
+        sorted(replaced - {release}),
     )
-
-
-def _in_order(deployments: Iterable[Deployment]) -> list[str]:
-    """Return the releases in the order of their last deployments."""
-    latest: dict[str, None] = {}
-    for item in deployments:
-        latest.pop(item["release"], None)
-        latest[item["release"]] = None
-    return list(latest)
 
 
 def active(hosts: Iterable[Mapping[str, Deployment]]) -> dict[str, Deployment]:

@@ -6,6 +6,7 @@ import stat
 
 import pytest
 from ansible_collections.tandem.platform.plugins.module_utils.services import cleanup as service_cleanup
+from ansible_collections.tandem.platform.plugins.module_utils.services import history
 from ansible_collections.tandem.platform.plugins.module_utils.services import host as service_host
 from ansible_collections.tandem.platform.plugins.module_utils.services import migrations as service_migrations
 from ansible_collections.tandem.platform.plugins.module_utils.services import releases as service_releases
@@ -525,7 +526,8 @@ def test_release_stays_as_long_as_a_part_needs_it(host):
     assert service_cleanup.unused(["orders", "orders-events"], host.managers, 0) == [releases / "a2"]
     service_cleanup.remove_service("orders", host.roller())
     assert (releases / "a3").exists()
-    assert service_cleanup.unused(["orders-events"], host.managers, 0) == [releases / "a1", releases / "a2"]
+    # A rollback would return to a1.
+    assert service_cleanup.unused(["orders-events"], host.managers, 0) == [releases / "a2"]
     service_cleanup.remove_service("orders-events", host.roller())
     assert not releases.parent.exists()
 
@@ -544,6 +546,7 @@ def test_release_stays_while_a_timers_run_has_it(host):
     for number, release in enumerate(["a1", "a2"]):
         host.install("orders", release, age=number)
     base = {"release_of": "orders"}
+    history.record("orders", {"time": 1, "release": "a1", "rejected": ["a2"]}, host.folder / "opt")
     for revision, release in (("aaa", "a2"), ("bbb", "a1")):
         host.deploy_timer("digest", revision, release, **base)
         text = f"ExecStart=/opt/tandem/services/orders/releases/{release}/bin/x /revisions/{revision}/timer.json\n"
