@@ -39,6 +39,24 @@ tests:
               description: If the host of its primary is lost, no other one takes over.
               runbook_url: docs/runbooks/RedisOneCopy.md
 
+  - name: one burst of writes, and later one in every other minute
+    interval: 1m
+    input_series:
+      - series: 'tandem_redis_checked_timestamp_seconds{host="msk1"}'
+        values: 0+60x45
+      - series: 'tandem_redis_replica_behind_seconds{host="msk1", service="shop"}'
+        values: 0x9 40 1x19 9 0 9 0 9 0 9 0 9 0 9 0 9 0 9 0
+    alert_rule_test:
+      - {alertname: RedisReplicaBehind, eval_time: 18m, exp_alerts: []}
+      - alertname: RedisReplicaBehind
+        eval_time: 45m
+        exp_alerts:
+          - exp_labels: {severity: ticket, service: shop}
+            exp_annotations:
+              summary: The replica of the Redis of shop is often behind
+              description: While it lacks the writes of more than 3 s, it does not take over.
+              runbook_url: docs/runbooks/RedisReplicaBehind.md
+
   - name: one host, whose memory fills up
     interval: 1m
     input_series:

@@ -29,6 +29,19 @@ groups:
           description: If the host of its primary is lost, no other one takes over.
           runbook_url: docs/runbooks/RedisOneCopy.md
 
+      # RedisOneCopy misses a replica that catches up between bursts. The limit is MOST_BEHIND of the agent.
+      - alert: RedisReplicaBehind
+        expr: >-
+          max by (service) (quantile_over_time(0.8, tandem_redis_replica_behind_seconds[15m])
+          and on (host) redis_agent:works) >= 3
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: The replica of the Redis of {{ $labels.service }} is often behind
+          description: While it lacks the writes of more than 3 s, it does not take over.
+          runbook_url: docs/runbooks/RedisReplicaBehind.md
+
       - alert: RedisMemoryAlmostFull
         expr: >-
           max by (service) (tandem_redis_used_bytes / tandem_redis_max_bytes and tandem_redis_evicts == 0) > 0.8

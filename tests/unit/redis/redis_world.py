@@ -54,9 +54,9 @@ class Copy:
     def look(self):
         self.reach()
         has_replica = self.server.is_primary and self.other.server.link == "up"
-        return replace(
-            self.server, has_replica=has_replica, running=LONG, silence=LONG * self.world.is_silent(self)
-        )
+        behind = LONG * (has_replica and self.world.happens(0.1))
+        silence = LONG * self.world.is_silent(self)
+        return replace(self.server, has_replica=has_replica, running=LONG, silence=silence, behind=behind)
 
     def note(self, notes):
         self.reach()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shlex
 import time
+from collections import deque
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Literal
@@ -27,6 +28,8 @@ class Local:
         self._started = self._heard = 0.0
         self._run = ""
         self._loaded: dict[Path, int] = {}
+        # Offsets of the primary that its replica has not acknowledged, and when each was seen.
+        self._unacknowledged: deque[tuple[int, float]] = deque()
 
     def close(self) -> None:
         """End the connection; the next command opens another one."""
@@ -71,7 +74,16 @@ class Local:
             rewrites="1" in (info["aof_rewrite_in_progress"], info["aof_rewrite_scheduled"]),
             running=now - self._started,
             silence=now - self._heard,
+            behind=self._behind(now),
         )
+
+    def _behind(self, now: float) -> float:
+        """Return how long the replica has lacked a write, in seconds. Valkey's `lag` only tells when it answered."""
+        acknowledged, offsets = replica_offset(self.info), self._unacknowledged
+        offsets.append((int(self.info["master_repl_offset"]), now))
+        while offsets and (acknowledged is None or offsets[0][0] <= acknowledged):
+            offsets.popleft()
+        return now - offsets[0][1] if offsets else 0.0
 
     def reload(self) -> None:
         """Apply its configuration, users and certificate, if their files have changed."""

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
+from .local import replica_offset
 from .rules import Notes, Row, Server
 
 FOLDER = Path("/run/tandem-redis-agent")
@@ -17,7 +18,7 @@ class State:
     """An instance on this host.
 
     `copies`: the number of data hosts. `role`: `primary` takes writes, `replica` gets them, `waiting` does neither.
-    `synced`: of its row. `complete`: of its notes.
+    `synced`: of its row. `complete`: of its notes. `behind_bytes`: what its replica lacks; None without one.
     """
 
     copies: int
@@ -28,6 +29,8 @@ class State:
     used_bytes: int = 0
     max_bytes: int = 0
     evicts: bool = False
+    behind_bytes: int | None = None
+    behind_seconds: int = 0
 
     def update(self, server: Server, row: Row | None, notes: Notes, info: Mapping[str, str]) -> None:
         """Take over what the agent has seen."""
@@ -38,6 +41,9 @@ class State:
         if row and row.epoch >= notes.epoch:
             self.synced = row.synced
         self.complete = notes.complete
+        if (acknowledged := replica_offset(info)) is not None:
+            self.behind_bytes = int(info["master_repl_offset"]) - acknowledged
+            self.behind_seconds = int(server.behind)
         self.used_bytes = int(info["used_memory"]) - int(info["mem_not_counted_for_evict"])
         self.max_bytes, self.evicts = int(info["maxmemory"]), info["maxmemory_policy"] != "noeviction"
 
@@ -49,6 +55,9 @@ def metrics(states: Mapping[str, State], at: float) -> Iterator[str]:
         values: dict[str, int] = {"primary": state.role == "primary"}
         if state.copies > 1:
             values["synced"] = state.synced and state.complete and state.role in ("primary", "replica")
+        if state.behind_bytes is not None:
+            values["replica_behind_bytes"] = state.behind_bytes
+            values["replica_behind_seconds"] = state.behind_seconds
         if state.max_bytes:
             values |= {"used_bytes": state.used_bytes, "max_bytes": state.max_bytes, "evicts": state.evicts}
         yield from (f'tandem_redis_{key}{{service="{name}"}} {int(value)}' for key, value in values.items())

@@ -19,6 +19,8 @@ AFTER_RESTART = 8.0
 REPLICA_AFTER_RESTART = 15.0
 # Before a new instance is created, a host with its data can write a lost row again.
 BEFORE_CREATION = 2.0
+# A replica that lacks older writes counts as absent. It acknowledges once a second.
+MOST_BEHIND = 3.0
 
 
 @dataclass(frozen=True)
@@ -49,7 +51,7 @@ class Server:
 
     `follows`: the host of its primary; empty for none. `works_alone`: it takes writes without a replica. `link`: to its
     primary. `rewrites`: it writes its files anew, as after a copy. `running`, `silence`: seconds since its start, and
-    since it has heard of its primary or has started.
+    since it has heard of its primary or has started. `behind`: seconds since the oldest write that its replica lacks.
     """
 
     is_primary: bool = False
@@ -60,6 +62,7 @@ class Server:
     rewrites: bool = False
     running: float = 0.0
     silence: float = 0.0
+    behind: float = 0.0
 
 
 @dataclass(frozen=True)
@@ -110,7 +113,7 @@ def _as_replica(place: Place, row: Row, notes: Notes, server: Server) -> Action:
 
 
 def _as_primary(place: Place, row: Row, server: Server) -> Action:
-    if not server.has_replica:
+    if not server.has_replica or server.behind > MOST_BEHIND:
         # Also if the row is not synced: an earlier commit without an answer may still change that.
         return Action.NONE if server.works_alone and not row.synced else Action.LEAD
     if server.works_alone or not row.synced:
