@@ -86,7 +86,8 @@ def main() -> None:
         module.fail_json(msg=str(error))
     if done.status:
         said = (done.errors or done.output).strip()
-        module.fail_json(msg=f"{' '.join(given['command'][:2])} ended with {done.status}: {said}")
+        start = " ".join(map(command.without_value, given["command"][:2]))
+        module.fail_json(msg=f"{start} ended with {done.status}: {said}")
     module.exit_json(changed=not given["reads_only"], stdout=done.output, stderr=done.errors)
 
 

@@ -9,7 +9,6 @@ log, and is read from there.
 
 from __future__ import annotations
 
-import json
 import os
 import re
 import secrets
@@ -30,6 +29,10 @@ IN_RELEASE = re.compile(rf"ExecStart=\S+/bin/{COMMAND_MARK}")  # not in an image
 # systemd.service(5): a unit that could not be run for a reason of the unit's own ends with 200 and more.
 FIRST_OF_SYSTEMD = 200
 JOURNAL_SECONDS = 60
+# For systemd, NUL ends a line, too.
+ESCAPES = str.maketrans(
+    {"\\": r"\\", "%": "%%", "$": "$$", '"': r"\"", "\n": r"\n", "\r": r"\r", "\0": r"\x00"}
+)
 
 
 class CommandError(Exception):
@@ -79,11 +82,18 @@ def terminal_words(own: str, words: Sequence[str]) -> list[str]:
     settings = [
         line for line in own.partition("[Service]")[2].splitlines() if re.match("[A-Z][A-Za-z]+=", line)
     ]
-    start = next(line for line in settings if line.startswith("ExecStart="))
-    program = start.removeprefix("ExecStart=").replace(COMMAND_MARK, words[0]).split(" ")
     properties = [f"--property={line}" for line in settings if not line.startswith(("ExecStart=", "Type="))]
     options = ["--pty", "--quiet", "--collect", "--expand-environment=no"]
-    return ["systemd-run", *options, *properties, "--", *program, *words[1:]]
+    # The default is the whole command, and the journal has it.
+    options.append("--description=A command on a terminal")
+    return ["systemd-run", *options, *properties, "--", *_start(own, words)[1]]
+
+
+def _start(own: str, words: Sequence[str]) -> tuple[str, list[str]]:
+    """Return the line ExecStart of a unit for commands, and its words with a command in the place of the mark."""
+    line = next(line for line in own.splitlines() if line.startswith("ExecStart="))
+    *before, folder = line.removeprefix("ExecStart=").removesuffix(COMMAND_MARK).split(" ")
+    return line, [*before, folder + words[0], *words[1:]]
 
 
 def _own(service: str, words: Sequence[str]) -> tuple[str, Sequence[str]]:
@@ -107,8 +117,9 @@ def unit_text(service: str, own: str, words: Sequence[str], folder: Path | None,
 
     The output goes to files in the folder, or without one to the service's log.
     """
-    command = " ".join([words[0], *map(_quoted, words[1:])])
-    lines = [own.rstrip("\n").replace(COMMAND_MARK, command), f"TimeoutStartSec={seconds}"]
+    line, command = _start(own, words)
+    start = f"ExecStart={' '.join(map(exec_word, command))}"
+    lines = [own.rstrip("\n").replace(line, start), f"TimeoutStartSec={seconds}"]
     return "\n".join([*lines, *_output(service, folder), ""])
 
 
@@ -118,9 +129,15 @@ def _output(service: str, folder: Path | None) -> list[str]:
     return [f"SyslogIdentifier={service}-command", "LogRateLimitIntervalSec=0"]
 
 
-def _quoted(word: str) -> str:
-    """As ExecStart takes it literally (systemd.service(5), command lines)."""
-    return json.dumps(word.replace("%", "%%").replace("$", "$$"), ensure_ascii=False)
+def exec_word(word: str) -> str:
+    """Return a word as ExecStart takes it literally (systemd.service(5), command lines)."""
+    plain = word.translate(ESCAPES)
+    return plain if re.fullmatch(r"[\w@%+=:,./$-]+", plain) else f'"{plain}"'
+
+
+def without_value(word: str) -> str:
+    """Return a word for messages and logs: in NAME=VALUE, the value may be a secret."""
+    return re.sub("=.+", "=…", word, flags=re.DOTALL)
 
 
 @contextmanager

@@ -19,6 +19,8 @@ from ..controller import ansible_internals
 from ..sections import notes
 
 LARGEST_BUNDLE_BYTES = 16 * 1024**2
+# Arguments of modules with words of the user's command line, which can be secrets.
+UNLOGGED = {"command", "grep"}
 
 
 class HostAction(ActionBase):
@@ -35,6 +37,12 @@ class HostAction(ActionBase):
         return dict(
             super()._execute_module(module_name=name, module_args=arguments, task_vars=task_vars, **options)
         )
+
+    def _update_module_args(self, module_name: str, module_args: Any, *others: Any, **options: Any) -> None:
+        super()._update_module_args(module_name, module_args, *others, **options)
+        # A module writes its arguments to the journal. `no_log` of an argument would hide its words in the output, too.
+        if UNLOGGED & module_args.keys():
+            module_args["_ansible_no_log"] = True
 
     def _host(self, variables: Mapping[str, Any]) -> str:
         return str(self._task.delegate_to or variables.get("inventory_hostname"))

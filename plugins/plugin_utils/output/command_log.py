@@ -9,6 +9,8 @@ import shlex
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ...module_utils.services.command import without_value
+
 IDENTIFIER = "tandem"
 # Playbooks, and verbs of `service.yml`, that change nothing and show no data of users.
 READING = {
@@ -56,7 +58,8 @@ def _name(playbook: str, variables: Mapping[str, Any]) -> str:
 
 def _word(name: str, value: Any) -> str:
     listed = isinstance(value, Iterable) and not isinstance(value, str | Mapping)
-    return f"{name}={_short(','.join(map(str, value)) if listed else value)}"
+    text = ",".join(map(str, value)) if listed else str(value)
+    return f"{name}={_short(without_value(text))}"
 
 
 def _short(value: Any, most: int = VALUE_CHARACTERS) -> str:

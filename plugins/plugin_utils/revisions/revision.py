@@ -12,13 +12,13 @@ from __future__ import annotations
 import hashlib
 import json
 import posixpath
-import re
 import shlex
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
 from ...module_utils.services import programs
+from ...module_utils.services.command import exec_word
 from ...module_utils.services.environment_files import environment_text
 from ..model.environment.database_references import with_database
 from ..model.environment.env_files import no_variables, read_env_file
@@ -63,17 +63,10 @@ def exec_line(words: list[str]) -> str:
 
 
 def _exec_word(word: str) -> str:
-    plain = (
-        word.replace("\\", "\\\\")
-        .replace("%", "%%")
-        .replace("$", "$$")
-        .replace('"', '\\"')
-        .replace("\n", "\\n")
-        .replace("\r", "\\r")
-    )
+    text = exec_word(word)
     for variable in INSTANCE_VARIABLES:
-        plain = plain.replace(f"${variable}", variable)
-    return plain if re.fullmatch(r"[\w@%+=:,./$-]+", plain) else f'"{plain}"'
+        text = text.replace(f"${variable}", variable)
+    return text
 
 
 def shell_line(words: list[str]) -> str:

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from importlib import import_module
+from typing import Any
 
 import click
 
+from tandem_cli.commands.arguments import hidden_in_errors
 from tandem_cli.commands.common import Group, examples, summaries
 from tandem_cli.runner import collection
 
@@ -46,6 +48,16 @@ MODULES = {name: module for section in (*SECTIONS.values(), FORMER_NAMES) for na
 
 class Main(Group):
     """Imports only the command that runs: those that read projects import the collection, which takes a second."""
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        """Remember the words as they were given."""
+        ctx.meta["words"] = list(args)
+        return super().parse_args(ctx, args)
+
+    def invoke(self, ctx: click.Context) -> Any:
+        """Run a command. Its errors repeat no word that may be a secret."""
+        with hidden_in_errors(ctx.meta["words"]):
+            return super().invoke(ctx)
 
     def list_commands(self, ctx: click.Context) -> list[str]:
         """Return the names in the order of the help."""

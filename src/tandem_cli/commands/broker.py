@@ -16,7 +16,7 @@ from tandem_cli.commands.common import (
     playbook_options,
     reading_options,
 )
-from tandem_cli.runner.running import as_text, run
+from tandem_cli.runner.running import run
 
 
 @click.group(cls=Group, epilog=examples("dead-letters list orders", "dead-letters requeue orders all"))
@@ -40,7 +40,7 @@ def list_letters(service: str, **options: Any) -> None:
 @reading_options
 def show(service: str, letter: str, **options: Any) -> None:
     """Print a dead letter with its body."""
-    run("dead_letters", options, plays=False, service=service, verb="show", id=as_text(letter))
+    run("dead_letters", options, plays=False, service=service, verb="show", id=letter)
 
 
 @dead_letters.command(epilog=examples("dead-letters requeue orders ID", "dead-letters requeue orders all"))
@@ -49,7 +49,7 @@ def show(service: str, letter: str, **options: Any) -> None:
 @playbook_options
 def requeue(service: str, letter: str, **options: Any) -> None:
     """Process dead letters again, with all retries."""
-    run("dead_letters", options, plays=False, service=service, verb="requeue", id=as_text(letter))
+    run("dead_letters", options, plays=False, service=service, verb="requeue", id=letter)
 
 
 @dead_letters.command(epilog=examples("dead-letters drop orders ID --reason 'asked the buyer'"))
@@ -61,8 +61,16 @@ def requeue(service: str, letter: str, **options: Any) -> None:
 def drop(service: str, letter: str, reason: str, **options: Any) -> None:
     """Delete a dead letter."""
     confirm(f"Delete the dead letter {letter} of {service}?", options)
-    texts = {"id": as_text(letter), "confirm": as_text(letter), "reason": as_text(reason)}
-    run("dead_letters", options, plays=False, service=service, verb="drop", **texts)
+    run(
+        "dead_letters",
+        options,
+        plays=False,
+        service=service,
+        verb="drop",
+        id=letter,
+        confirm=letter,
+        reason=reason,
+    )
 
 
 @click.group(cls=Group, epilog=examples("rabbitmq restart"))

@@ -13,6 +13,7 @@ from typing import Any
 import click
 import yaml
 
+from tandem_cli.commands import arguments
 from tandem_cli.runner.syntax import Loader
 
 Decorator = Callable[[Callable[..., Any]], Callable[..., Any]]
@@ -20,7 +21,16 @@ EXAMPLES = "\b\nExamples:\n"  # \b: click does not wrap the paragraph
 
 
 class Group(click.Group):
-    """Lists its commands in their order, with their whole summaries."""
+    """Lists its commands in their order, with their whole summaries. Checks their arguments."""
+
+    def resolve_command(
+        self, ctx: click.Context, args: list[str]
+    ) -> tuple[str | None, click.Command | None, list[str]]:
+        """Return a command and its arguments. Raises `UsageError`."""
+        name, command, words = super().resolve_command(ctx, args)
+        if command and not ctx.resilient_parsing and any("=" in word or not word for word in words):
+            arguments.check(command.make_context(name, list(words), ctx, resilient_parsing=True))
+        return name, command, words
 
     def list_commands(self, ctx: click.Context) -> list[str]:
         """Return the names in the order of their definitions."""

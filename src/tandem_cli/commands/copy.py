@@ -24,7 +24,7 @@ from tandem_cli.commands.common import (
     one_service,
     playbook_options,
 )
-from tandem_cli.runner.running import as_text, execute
+from tandem_cli.runner.running import execute
 from tandem_cli.runner.syntax import Loader, errors, sources
 from tandem_cli.scaffold import catalog
 
@@ -315,7 +315,7 @@ def copy(
     path = hook_of(hook, yes)
     if present:
         confirm_replacement(name, present, yes or options["check"])
-    code = execute("copy", options, service=service, copy=name, hook=path and as_text(path))
+    code = execute("copy", options, service=service, copy=name, hook=path)
     if not code:
         click.echo(f"{name} has the data of {service}. Next: tandem deploy")
     sys.exit(code)

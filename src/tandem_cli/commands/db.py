@@ -20,7 +20,7 @@ from tandem_cli.commands.common import (
     reading_options,
     service_names,
 )
-from tandem_cli.runner.running import as_text, execute, run
+from tandem_cli.runner.running import execute, run
 from tandem_cli.runner.terminal import remote_commands, run_remote, save_output
 
 
@@ -42,7 +42,7 @@ def shell(name: str | None, command: str | None, **options: Any) -> None:
     Without a terminal, it reads SQL from the standard input, and stops at the first error.
     """
     terminal = has_terminal() and sys.stdout.isatty() and command is None
-    variables = {"database": name, "verb": "shell", "sql": command and as_text(command), "terminal": terminal}
+    variables = {"database": name, "verb": "shell", "sql": command, "terminal": terminal}
     sys.exit(run_remote(remote_commands("database", options, **variables)))
 
 

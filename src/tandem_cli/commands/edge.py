@@ -15,7 +15,7 @@ from tandem_cli.commands.common import (
     playbook_options,
     reading_options,
 )
-from tandem_cli.runner.running import as_text, run
+from tandem_cli.runner.running import run
 
 
 @click.group(cls=Group, epilog=examples("maintenance on web", "maintenance off"))
@@ -50,7 +50,7 @@ def cache() -> None:
 def purge(what: str, **options: Any) -> None:
     """Purge a path and all below it, or all paths of a service."""
     if what.startswith("/"):
-        run("cache_purge", options, plays=False, path=as_text(what))
+        run("cache_purge", options, plays=False, path=what)
     run("cache_purge", options, plays=False, service=what)
 
 

@@ -14,7 +14,7 @@ from tandem_cli.commands.common import (
     no_question_option,
     playbook_options,
 )
-from tandem_cli.runner.running import as_text, run
+from tandem_cli.runner.running import run
 
 # The components that a new service concerns. Metrics and logs need no change.
 TAGS = "certificates,firewall,postgres,rabbitmq,valkey,redis,haproxy,services,nginx,dns"
@@ -78,10 +78,10 @@ def preview(
     run(
         "preview",
         {**options, "tags": TAGS},
-        branch=as_text(branch),
+        branch=branch,
         remove=remove or None,
         service=service,
-        app=app and as_text(str(app.absolute())),
+        app=app and str(app.absolute()),
         trust_branch=trusted or None,
         days=expires,
     )

@@ -15,7 +15,7 @@ from tandem_cli.commands.common import (
     one_service,
     playbook_options,
 )
-from tandem_cli.runner.running import as_text, execute, run
+from tandem_cli.runner.running import execute, run
 from tandem_cli.runner.terminal import connect_terminal
 
 
@@ -56,7 +56,7 @@ def redis(service: str, command: Sequence[str], yes: bool, **options: Any) -> No
     if to is not None and verbs != ["restore"]:
         raise click.UsageError("--to is for --restore.")
     if command:
-        run("redis", options, plays=False, service=service, host=host, command=list(map(as_text, command)))
+        run("redis", options, plays=False, service=service, host=host, command=command)
     if not verbs:
         connect_terminal("redis", options, service=service, host=host)
     variables = {
@@ -64,7 +64,7 @@ def redis(service: str, command: Sequence[str], yes: bool, **options: Any) -> No
         "verb": verbs[0],
         "host": host,
         "to": to,
-        "file": file and as_text(str(file)),
+        "file": file and str(file),
     }
     code = execute("redis", options, plays=False, **variables)
     if code or options["check"]:

@@ -14,7 +14,7 @@ from tandem_cli.commands.common import (
     no_question_option,
     playbook_options,
 )
-from tandem_cli.runner.running import as_text, execute, run
+from tandem_cli.runner.running import execute, run
 
 
 @click.command(
@@ -66,7 +66,7 @@ def restore(latest: bool, backups_at: str | None, **given: Any) -> None:
         raise click.UsageError("--backups-at is for --latest.")
     _check(to, database, tables, volume, host)
     variables = {"to": to, "database": database, "volume": volume, "host": host}
-    variables["tables"] = [as_text(table) for table in tables] or None
+    variables["tables"] = list(tables) or None
     playbook = "restore_database" if database else "restore_volume" if volume else "restore"
     plan = "restore_plan" if playbook == "restore" else playbook
     if code := execute(plan, given, plays=False, **variables):

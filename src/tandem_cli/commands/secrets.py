@@ -10,6 +10,7 @@ from typing import Any, NoReturn
 
 import click
 
+from tandem_cli.commands.arguments import NEXT
 from tandem_cli.commands.common import (
     Group,
     confirm,
@@ -22,7 +23,7 @@ from tandem_cli.commands.common import (
     reading_options,
     yes_option,
 )
-from tandem_cli.runner.running import as_text, execute, run
+from tandem_cli.runner.running import execute, run
 from tandem_cli.runner.secret_files import private_file, value_of
 
 
@@ -53,12 +54,18 @@ def list_secrets(service: str | None, **options: Any) -> None:
     run("secrets", options, plays=False, service=service)
 
 
-@secrets.command("set", epilog=examples("secrets set web api_key", "secrets set web api_key < key.txt"))
+@secrets.command(
+    "set",
+    context_settings={"allow_extra_args": True},  # click would repeat them
+    epilog=examples("secrets set web api_key", "secrets set web api_key < key.txt"),
+)
 @one_service
 @click.argument("name")
 @playbook_options
 def set_secret(service: str, name: str, **options: Any) -> None:
     """Ask for the value of the secret NAME of SERVICE, or read it from the standard input."""
+    if click.get_current_context().args:
+        raise click.UsageError(f"There is a word after NAME. {NEXT}")
     if has_terminal():
         value = click.prompt("Value", hide_input=True, confirmation_prompt=True).encode()
     else:
@@ -170,7 +177,7 @@ def join(**options: Any) -> None:
 
 
 @secrets.command(epilog=examples("secrets restore --s3", "secrets restore /mnt"))
-@click.argument("path", required=False, type=click.Path(resolve_path=True))
+@click.argument("path", required=False, type=click.Path(exists=True, readable=False, resolve_path=True))
 @click.option("--s3", is_flag=True, help="Get the copy from the S3 store of platform_backups.s3.")
 @click.option(
     "--at", metavar="TIME", help='With --s3: the copy of this moment, "2026-12-31 23:59:59" in UTC.'
@@ -190,9 +197,8 @@ def restore(path: str | None, s3: bool, at: str | None, **options: Any) -> None:
         key.write_text(os.environ.get("TANDEM_RECOVERY_KEY") or ask("Recovery key", lines), encoding="utf-8")
         if s3:
             s3_key.write_text(ask("Secret key of the S3 store", lines), encoding="utf-8")
-        source = {"s3_key_file": str(s3_key), "at": at} if s3 else {"path": path}
-        texts = {name: as_text(text) for name, text in source.items() if text}
-        sys.exit(execute("restore_secrets", options, plays=False, key_file=str(key), **texts))
+        source: dict[str, Any] = {"s3_key_file": str(s3_key), "at": at} if s3 else {"path": path}
+        sys.exit(execute("restore_secrets", options, plays=False, key_file=str(key), **source))
 
 
 def input_lines() -> Iterator[str]:

@@ -7,6 +7,7 @@ from typing import Any
 
 import click
 
+from tandem_cli.commands.arguments import HIDDEN, is_assignment
 from tandem_cli.commands.common import (
     any_services,
     confirm_on_terminal,
@@ -18,7 +19,6 @@ from tandem_cli.commands.common import (
     reading_options,
 )
 from tandem_cli.runner import running
-from tandem_cli.runner.running import as_text
 from tandem_cli.runner.terminal import connect_terminal
 
 A_YEAR = 365 * 24 * 3600
@@ -58,8 +58,8 @@ def logs(
         service=",".join(service),
         lines=None if is_default else lines,
         follow=A_YEAR if follow else 0,
-        since=since and as_text(since),
-        grep=grep and as_text(grep),
+        since=since,
+        grep=grep,
     )
 
 
@@ -76,7 +76,9 @@ def run(service: str, command: Sequence[str], terminal: bool, **options: Any) ->
 
     It has the environment, the secrets and the sandbox of SERVICE.
     """
-    variables: dict[str, Any] = {"service": service, "command": [as_text(word) for word in command]}
+    if is_assignment(command[0]):
+        raise click.UsageError(f"COMMAND starts with {HIDDEN}. Next: write /usr/bin/env before it")
+    variables: dict[str, Any] = {"service": service, "command": command}
     if not terminal:
         running.run("run", options, plays=False, **variables)
     connect_terminal("run", options, **variables)

@@ -6,7 +6,9 @@ import gc
 import json
 import os
 import select
+import shlex
 import signal
+import stat
 import subprocess
 import sys
 import time
@@ -21,6 +23,7 @@ from tandem_cli.runner.syntax import PARSER_ERROR, errors, sources
 
 LOGS_KEPT = 50
 UNLOCK_SECONDS = 10
+NO_INVENTORY = "There is no inventory here. Next: cd into the folder that `tandem new` has created, or use -i"
 # Playbooks and their verbs, which are also tags, with a part in `playbooks/reads`.
 READING = {
     ("status", None),
@@ -32,7 +35,7 @@ READING = {
 
 
 def arguments(options: dict[str, Any], variables: dict[str, Any]) -> list[str]:
-    """Return the options and variables as arguments of ansible-playbook."""
+    """Return the options and variables as arguments of ansible-playbook. Only the user's `-e` can have templates."""
     found = [f"--inventory={path}" for path in options["inventory"]]
     found += [f"--{name}={options[name]}" for name in ("limit", "tags") if options.get(name)]
     found += [f"--{flag}" for flag in ("check", "diff") if options[flag]]
@@ -40,13 +43,22 @@ def arguments(options: dict[str, Any], variables: dict[str, Any]) -> list[str]:
     variables = {**variables, "assume_yes": options.get("assume_yes") or None}
     variables["output_format"] = "json" if options.get("as_json") else None
     given = {name: value for name, value in variables.items() if value not in (None, "")}
-    found += [f"--extra-vars={json.dumps(given)}"] if given else []
+    found += [f"--extra-vars={json.dumps(marked(given))}"] if given else []
     return found + [f"--extra-vars={text}" for text in options["extra_vars"]]
 
 
-def as_text(word: str) -> dict[str, str]:
-    """Return a value for a variable that Ansible does not take for a template."""
-    return {"__ansible_unsafe": word}
+def marked(value: Any) -> Any:
+    """Return a value with all its strings marked as text, so that Ansible takes none for a template."""
+    if isinstance(value, dict):
+        return {key: marked(item) for key, item in value.items()}
+    if isinstance(value, list | tuple):
+        return [marked(item) for item in value]
+    return {"__ansible_unsafe": value} if isinstance(value, str) else value
+
+
+def as_text(word: str) -> str:
+    """Return the word: `arguments` marks all strings."""
+    return word
 
 
 def new_log(playbook: str) -> Path:
@@ -61,11 +73,33 @@ def new_log(playbook: str) -> Path:
     return path
 
 
-def has_inventory(options: dict[str, Any]) -> bool:
-    """Return whether an inventory is named, or a file that can name one."""
+def folder_problem(folder: Path) -> str:
+    """Return why Ansible would ignore the file ansible.cfg in a folder, with the fix; else an empty text."""
+    if os.environ.get("ANSIBLE_CONFIG") or not folder.stat().st_mode & stat.S_IWOTH:
+        return ""
+    path = folder.absolute()
+    return (
+        f"All users can write to {path}, so Ansible ignores the file ansible.cfg there. Next: chmod o-w "
+        f"{shlex.quote(str(path))}; on a Windows drive in WSL, move the project into the Linux home folder"
+    )
+
+
+def inventory_is_found(options: dict[str, Any]) -> bool:
+    """Return whether an inventory is named, or a file that can name one. Prints what is wrong."""
+    here = Path("ansible.cfg").exists()
+    problem = folder_problem(Path()) if here else ""
     named = options["inventory"] or os.environ.get("ANSIBLE_INVENTORY") or os.environ.get("ANSIBLE_CONFIG")
-    places = (Path("ansible.cfg"), Path.home() / ".ansible.cfg", Path("/etc/ansible"))
-    return bool(named) or any(place.exists() for place in places)
+    places = (Path.home() / ".ansible.cfg", Path("/etc/ansible"))
+    found = bool(named) or (here and not problem) or any(place.exists() for place in places)
+    if problem or not found:
+        click.echo(problem or NO_INVENTORY, err=True)
+    return found
+
+
+def fork_safety() -> dict[str, str]:
+    """Return the variable that Ansible's processes need on macOS from their start, unless it is set."""
+    name = "OBJC_DISABLE_INITIALIZE_FORK_SAFETY"
+    return {name: "YES"} if sys.platform == "darwin" and name not in os.environ else {}
 
 
 def run(playbook: str, options: dict[str, Any], plays: bool = True, **variables: Any) -> NoReturn:
@@ -75,11 +109,7 @@ def run(playbook: str, options: dict[str, Any], plays: bool = True, **variables:
 
 def execute(playbook: str, options: dict[str, Any], plays: bool = True, **variables: Any) -> int:
     """Run a playbook and return its exit code."""
-    if not has_inventory(options):
-        click.echo(
-            "There is no inventory here. Next: cd into the folder that `tandem new` has created, or use -i",
-            err=True,
-        )
+    if not inventory_is_found(options):
         return 1
     if too_large := list(yaml_limits.errors(yaml_limits.sources(options["inventory"]))):
         click.echo("\n".join(too_large), err=True)
@@ -93,6 +123,7 @@ def execute(playbook: str, options: dict[str, Any], plays: bool = True, **variab
         **({"ANSIBLE_VERBOSE_TO_STDERR": "True"} if options.get("as_json") else {}),
         **os.environ,
         **utf8(),
+        **fork_safety(),
         "ANSIBLE_LOG_PATH": log,
         "ANSIBLE_INVENTORY_UNPARSED_FAILED": "True",
         "PYTHONUNBUFFERED": "1",  # pipes get each line at once
@@ -133,8 +164,8 @@ def read(
     explains, Ansible has to ask for a password, or users want to see everything.
     """
     verb = variables.get("verb")
-    # Python can't change its encoding after the start.
-    if (playbook, verb) not in READING or options["verbose"] or utf8():
+    # These variables have no effect on a process that has started.
+    if (playbook, verb) not in READING or options["verbose"] or utf8() or fork_safety():
         return None
     os.environ.update(environment)
     gc.disable()  # most objects stay until the end; the search for others takes a sixth of the time

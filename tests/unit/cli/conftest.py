@@ -1,5 +1,6 @@
 """Commands of `tandem` without playbooks."""
 
+import json
 import signal
 import subprocess
 
@@ -11,13 +12,29 @@ from tandem_cli.runner import running
 from tandem_cli.scaffold import hosts
 
 
+def unmarked(value):
+    """Return variables as Ansible reads them. None of their strings can be a template."""
+    assert not isinstance(value, str), f"{value} is not marked as text"
+    if isinstance(value, dict):
+        plain = "__ansible_unsafe" in value
+        return value["__ansible_unsafe"] if plain else {key: unmarked(item) for key, item in value.items()}
+    return list(map(unmarked, value)) if isinstance(value, list) else value
+
+
+def as_read(word):
+    """Return an argument of ansible-playbook without the marks of its variables."""
+    option, _, text = word.partition("=")
+    is_own = option == "--extra-vars" and text.startswith("{")
+    return f"{option}={json.dumps(unmarked(json.loads(text)))}" if is_own else word
+
+
 class Playbook:
     """Takes the place of a process; `code` is its exit code."""
 
     code = 0
 
     def __init__(self, command, env, pass_fds):
-        type(self).command, type(self).environment = command, env
+        type(self).command, type(self).environment = list(map(as_read, map(str, command))), env
 
     def wait(self):
         return self.code

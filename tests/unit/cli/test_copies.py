@@ -186,7 +186,7 @@ def test_data_is_copied_into_copies_only(run, inventory):
     Path("hooks").mkdir()
     Path("hooks/after-copy.sql").touch()
     assert run("copy", "shop", "staging", "--data").exit_code == 0
-    hook = {"__ansible_unsafe": str(Path("hooks/after-copy.sql").resolve())}
+    hook = str(Path("hooks/after-copy.sql").resolve())
     assert variables() == {"service": "shop", "copy": "shop-staging", "hook": hook}
 
 

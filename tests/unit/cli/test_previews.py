@@ -13,7 +13,7 @@ def variables():
 
 @pytest.mark.parametrize("branch", ["feature/cart", "корзина", "{{x}}", "$(id)", "a'b\"c"])
 def test_a_branch_is_deployed_and_removed(run, branch):
-    text = {"__ansible_unsafe": branch}
+    text = branch
     assert run("preview", branch, "--service", "shop", "--expires", "2").exit_code == 0
     assert Playbook.command[4] == "tandem.platform.preview"
     assert variables() == {"branch": text, "service": "shop", "days": 2}

@@ -35,7 +35,7 @@ def store(monkeypatch):
         else:
             files = {name: path for name, path in given.items() if name.endswith("file")}
             for name, path in files.items():
-                found[name] = Path(path if isinstance(path, str) else path["__ansible_unsafe"]).read_bytes()
+                found[name] = Path(path).read_bytes()
         return 0
 
     monkeypatch.setattr(secrets, "execute", execute)

@@ -14,11 +14,10 @@ from click.testing import CliRunner
 from lab.world import mail
 from tandem_cli import commands
 from tandem_cli.runner import running
-from tests.unit.cli.conftest import Playbook
+from tests.unit.cli.conftest import Playbook, unmarked
 
 ROOT = Path(__file__).resolve().parents[3]
 POPEN = subprocess.Popen
-text = running.as_text
 
 
 @pytest.mark.parametrize(
@@ -41,7 +40,7 @@ text = running.as_text
         (
             ["run", "users", "users", "list", "-v"],
             "run",
-            {"service": "users", "command": [{"__ansible_unsafe": word} for word in ("users", "list", "-v")]},
+            {"service": "users", "command": ["users", "list", "-v"]},
         ),
         (["config", "catalog"], "config", {"view": "catalog"}),
         (["status"], "status", None),
@@ -49,12 +48,12 @@ text = running.as_text
         (
             ["logs", "a", "b", "--since", "1h", "--grep", "{{ x }}"],
             "service",
-            {"verb": "logs", "service": "a,b", "follow": 0, "since": text("1h"), "grep": text("{{ x }}")},
+            {"verb": "logs", "service": "a,b", "follow": 0, "since": "1h", "grep": "{{ x }}"},
         ),
         (["down", "orders"], "service", {"verb": "down", "service": "orders"}),
         (["maintenance", "on", "a", "b"], "maintenance", {"state": "on", "service": "a,b"}),
         (["maintenance", "off"], "maintenance", {"state": "off"}),
-        (["cache", "purge", "/a/"], "cache_purge", {"path": text("/a/")}),
+        (["cache", "purge", "/a/"], "cache_purge", {"path": "/a/"}),
         (["cache", "purge", "web"], "cache_purge", {"service": "web"}),
         (["db", "promote"], "postgres_promote", None),
         (["db", "promote", "spb1", "-y"], "postgres_promote", {"confirm": "spb1"}),
@@ -93,7 +92,7 @@ text = running.as_text
                 "to": "2026-12-31",
                 "database": "orders",
                 # Ansible must not take them for templates.
-                "tables": [{"__ansible_unsafe": "items"}, {"__ansible_unsafe": "a{{ b }}"}],
+                "tables": ["items", "a{{ b }}"],
                 "confirm": "orders",
             },
         ),
@@ -315,7 +314,7 @@ def test_a_terminal_is_connected_with_the_command_that_the_playbook_wrote(run, m
             if command[0] == "sh":
                 return POPEN(command, **options)
             (given,) = (word.partition("=")[2] for word in command if word.startswith("--extra-vars="))
-            Path(json.loads(given)["terminal"]).write_text('["sh", "-c", "exit 7"]')
+            Path(unmarked(json.loads(given))["terminal"]).write_text('["sh", "-c", "exit 7"]')
             return Playbook(command, **options)
 
     monkeypatch.setattr(subprocess, "Popen", Process)

@@ -43,7 +43,7 @@ def test_it_has_the_services_user_credentials_and_sandbox(own):
         f"Environment=PYTHONPATH={RELEASE}/site INSTANCE=0",
     ):
         assert kept in text
-    assert f'ExecStart={RELEASE}/bin/orders "dead-letters" "list"' in text
+    assert f"ExecStart={RELEASE}/bin/orders dead-letters list" in text
 
 
 def test_it_runs_once_and_is_not_installed(own):
@@ -69,6 +69,16 @@ def test_nothing_in_arguments_is_expanded(own):
         line for line in lines(own, ["orders", 'a "b" $HOME %n \\']) if line.startswith("ExecStart=")
     )
     assert start == rf'ExecStart={RELEASE}/bin/orders "a \"b\" $$HOME %%n \\"'
+
+
+@pytest.mark.parametrize(
+    ("first", "written"),
+    [("x\nUser=other", r"x\nUser=other"), ("x\0User=other", r"x\x00User=other"), ("a b ; %n", "a b ; %%n")],
+)
+def test_the_first_word_stays_one_word(own, first, written):
+    added = set(lines(own, [first, ";"])) - set(lines(own, ["orders"]))
+    assert added == {f'ExecStart="{RELEASE}/bin/{written}" ";"'}
+    assert terminal_words(own, [first])[-2:] == ["--", f"{RELEASE}/bin/{first}"]
 
 
 def platform():
