@@ -23,6 +23,7 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.output.progress im
     about,
     debug_text,
 )
+from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import recovery_keys
 from ansible_collections.tandem.platform.plugins.plugin_utils.sections import inputs, notes
 from ansible_collections.tandem.platform.plugins.plugin_utils.sections.records import Records
 
@@ -58,6 +59,8 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_start(self, playbook: Any) -> None:
         """Let a whole deployment use records."""
+        # In every playbook, before its first task: no program that a task starts inherits the key.
+        recovery_keys.withdraw()
         if is_whole_deployment(Path(ansible_internals.playbook_file(playbook))):
             notes.run = notes.Run(Path(constants.DEFAULT_LOCAL_TMP))
 

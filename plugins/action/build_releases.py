@@ -23,18 +23,19 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache imp
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.deployer import commits, deployer
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.inputs import App
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.rollbacks import active, notice
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sandbox import Sandbox
+from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sandbox import HOW, Sandbox
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.settings import Build, Settings
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.target import Target
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.texts import ENCRYPTED
 from ansible_collections.tandem.platform.plugins.plugin_utils.revisions.build_variables import build_variables
 from ansible_collections.tandem.platform.plugins.plugin_utils.revisions.revision import RevisionError
+from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import recovery_keys
 
 KINDS = ("archive", "folder", "wheel", "requirement", "site", "image")
 NO_SANDBOX = (
     "Releases were built without a sandbox, so their build scripts could read all that you can: the secrets of the "
     "platform, your environment variables, and your home folder with its keys and passwords. "
-    "Next: install bubblewrap, and let users create namespaces"
+    f"Next: {HOW}"
 )
 
 
@@ -51,6 +52,7 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Build missing releases; also in check mode, because only the cache changes."""
+        recovery_keys.withdraw()
         result: dict[str, Any] = super().run(tmp, task_vars)
         _, arguments = self.validate_argument_spec(
             argument_spec={

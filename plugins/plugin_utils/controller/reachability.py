@@ -10,7 +10,7 @@ import subprocess
 import tempfile
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TypeVar
 
 SSH_PORT = 22
@@ -29,11 +29,15 @@ Result = TypeVar("Result")
 
 @dataclass(frozen=True)
 class Target:
-    """Where a host is: `detour` if the connection leads through a jump host or another program."""
+    """Where a host is: `detour` if the connection leads through a jump host or another program.
+
+    `waits`: whether `ssh` is known to send no probes, so that it waits for hours if the host goes away.
+    """
 
     address: str
     port: int
     detour: bool = False
+    waits: bool = field(default=False, compare=False)
 
 
 def targets_of(commands: Mapping[str, Command]) -> dict[str, Target]:
@@ -75,6 +79,7 @@ def _target_of(command: Command) -> Target:
         found.get("hostname", words[-1]),
         int(found.get("port", SSH_PORT)),
         any(detour != "none" for detour in detours),
+        found.get("serveraliveinterval") == "0",
     )
 
 

@@ -13,6 +13,8 @@ from ansible import constants
 from .ansible_internals import ssh_connection, ssh_words
 
 SSH = frozenset({"ssh", "smart", "ansible.builtin.ssh"})
+# With ssh's three attempts, a connection to a host that went away ends after two minutes.
+PROBES = "-o ServerAliveInterval=30"
 
 
 def ssh_command(name: str, variables: Mapping[str, Any]) -> list[str] | None:
@@ -27,6 +29,11 @@ def ssh_command(name: str, variables: Mapping[str, Any]) -> list[str] | None:
         connection.set_option(secret, None)
     connection.set_option("verbosity", 0)
     return ssh_words(connection, connection.get_option("host") or name)
+
+
+def with_probes(variables: Mapping[str, Any]) -> str:
+    """Return `ansible_ssh_extra_args` for a host whose connection lacks probes. The first value of an option counts."""
+    return f"{ssh_connection(variables).get_option('ssh_extra_args') or ''} {PROBES}".strip()
 
 
 def as_root(

@@ -330,6 +330,14 @@ class Rendered:
     measure: str | None = None
     command: str = ""
 
+    def __post_init__(self) -> None:
+        """Raise `RevisionError` for NUL in a unit: systemd would read what follows as a further line."""
+        for line in "\n".join([self.unit, self.migration, self.measure or "", self.command]).split("\n"):
+            if "\0" in line:
+                raise RevisionError(
+                    f"the line {line!r} of a unit has the character NUL. Next: remove it from the catalog or the image"
+                )
+
 
 def revision_id(inputs: Inputs, rendered: Rendered) -> str:
     """Return the hash of all that an instance would start with.

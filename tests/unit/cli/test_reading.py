@@ -136,6 +136,11 @@ def test_a_time_that_is_none_is_refused(platform):
     assert "'{{ 6 * 7 }}' is not a time. Next: write it as 30m" in done.stderr
 
 
+def test_a_name_is_no_template(platform):
+    done = platform("tandem_cli", "config", '{{ "time" ~ "outs" }}')
+    assert done.returncode == 2, done.stdout
+
+
 @pytest.fixture
 def journal(tmp_path):
     """Return the entries that the hosts' journal has received from a program."""

@@ -40,6 +40,11 @@ DATABASE = {
 RENDERED = Rendered(unit="@REVISION@ @AFTER@", gunicorn="conf", logging="logs", migration="migrate")
 
 
+def test_a_folder_of_an_image_adds_no_line_to_a_unit():
+    with pytest.raises(RevisionError, match="NUL"):
+        Rendered("User=svc-users\nWorkingDirectory=/app\0User=root", None, "", "")
+
+
 def test_catalog_wins_over_files_and_later_files_over_earlier():
     files = {"a.env": "LOG_LEVEL=debug\nA=1\nB=1\n", "b.env": "B=2\n"}
     assert inputs(env_files=files).environment() == {"LOG_LEVEL": "info", "A": "1", "B": "2"}
