@@ -16,6 +16,7 @@ module: release_history
 short_description: Read which releases a host has, and which of them were rolled back
 description:
   - For M(tandem.platform.service_cleanup), which needs it of all hosts. Changes nothing.
+options: {}
 author:
   - The Tandem authors
 """

@@ -56,11 +56,6 @@ def marked(value: Any) -> Any:
     return {"__ansible_unsafe": value} if isinstance(value, str) else value
 
 
-def as_text(word: str) -> str:
-    """Return the word: `arguments` marks all strings."""
-    return word
-
-
 def new_log(playbook: str) -> Path:
     """Create an empty log file that only its user can read, and remove the oldest ones."""
     base = os.environ.get("XDG_STATE_HOME", "")
