@@ -38,6 +38,7 @@ plugin_routing:
     store_queries: *usual
     smoke: *usual
     upload_folders: *usual
+    volume_import: *usual
     # Former names, also of the action plugins that modules have.
     release:
       redirect: tandem.platform.build_releases

@@ -3,8 +3,10 @@
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 
-- name: Find the hosts that do not answer
-  import_playbook: plays/reach.yml
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
+  vars:
+    tandem_access: read
 
 - name: Describe the platform for the console
   import_playbook: reads/console.yml

@@ -23,13 +23,17 @@
         quiet: true
       run_once: true
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
-
-- name: Lock the platform for other deployments
-  import_playbook: plays/lock.yml
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
   vars:
+    tandem_access: change
     lock_what: "copying data of {{ service }}"
+
+- name: Show what uses the data
+  import_playbook: plays/users.yml
+  vars:
+    data_kind: database
+    data_name: "{{ platform.services[copy].database.name }}"
 
 - name: Save new secrets on the hosts
   import_playbook: plays/secrets.yml

@@ -6,11 +6,12 @@
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
-
-- name: Compare the hosts with the secret store
-  import_playbook: plays/compare.yml
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
+  vars:
+    tandem_access: "{{ 'change' if verb | default('') == 'drop' else 'operate' }}"
+    lock_what: dropping a dead letter
+    review_services: "{{ service | default('') }}"
 
 - name: Select the consumers
   hosts: platform:!unreachable

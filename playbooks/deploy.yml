@@ -5,17 +5,13 @@
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
-
-- name: Lock the platform for other deployments
-  import_playbook: plays/lock.yml
-
-- name: Check that no other component needs a change
-  import_playbook: plays/selected_services.yml
-
-- name: Review the deployment
-  import_playbook: plays/review.yml
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
+  vars:
+    tandem_access: change
+    review_step: deploy
+    review_services: "{{ service | default('') }}"
+    deploy_selected: true
 
 - name: Save new secrets on the hosts
   import_playbook: plays/secrets.yml

@@ -4,17 +4,18 @@
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
   vars:
-    previews_later: true
+    tandem_access: read
+    without_previews: true  # a server that can't be asked for them must not end the run
 
 - name: Examine the servers
   hosts: platform:!unreachable
   gather_facts: false
   become: true
   tasks:
-    - name: Read which platform the hosts belong to
+    - name: Read whether the server is new
       tandem.platform.secret_copy:
       register: secret_copy
 

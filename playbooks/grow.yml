@@ -6,17 +6,12 @@
   import_playbook: validate.yml
   tags: [always]
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
   tags: [always]
-
-- name: Lock the platform for other deployments
-  import_playbook: plays/lock.yml
-  tags: [always]
-
-- name: Review the deployment
-  import_playbook: plays/review.yml
-  tags: [always]
+  vars:
+    tandem_access: change
+    review_step: deploy
 
 # On all hosts: if one does not answer, this must fail, too.
 - name: Check the state

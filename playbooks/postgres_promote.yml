@@ -4,11 +4,10 @@
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
-
-- name: Compare the hosts with the secret store
-  import_playbook: plays/compare.yml
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
+  vars:
+    tandem_access: operate
 
 - name: Promote the standby that lacks writes
   hosts: witness

@@ -3,8 +3,10 @@
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
+  vars:
+    tandem_access: read
 
 - name: List the previews
   hosts: platform:!unreachable

@@ -10,18 +10,19 @@
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
-
-- name: Compare the hosts with the secret store
-  import_playbook: plays/compare.yml
-  when: confirm | default('') | length == 0
-
-- name: Lock the platform for other deployments
-  import_playbook: plays/lock.yml
-  when: confirm | default('') | length > 0
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
   vars:
+    tandem_access: "{{ 'operate' if not confirm | default('') else 'lock' if verb | default('') == 'promote' else 'change' }}"
     lock_what: "changing the Redis of {{ service | default('a service') }}"
+    review_services: "{{ service | default('') }}"
+
+- name: Show what uses the data
+  import_playbook: plays/users.yml
+  when: verb | default('') in ['import', 'restore', 'delete']
+  vars:
+    data_kind: redis
+    data_name: "{{ service | default('') }}"
 
 - name: Work with Redis
   hosts: data:!unreachable

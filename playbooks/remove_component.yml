@@ -4,13 +4,17 @@
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
-
-- name: Lock the platform for other deployments
-  import_playbook: plays/lock.yml
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
   vars:
+    tandem_access: change
     lock_what: removing a component
+
+- name: Show what uses the data
+  import_playbook: plays/users.yml
+  vars:
+    data_kind: component
+    data_name: "{{ component | default('') }}"
 
 - name: Remove the component
   hosts: platform
@@ -19,14 +23,24 @@
   any_errors_fatal: true
   vars:
     unused: "{{ platform.unused | list }}"
+    absent: "{{ groups.platform | difference(ansible_play_hosts) | union(reach.excluded) }}"
   tasks:
     - name: Check that nothing needs the component
       ansible.builtin.assert:
-        that: component | default('') in unused and reach.excluded | length == 0
+        that: component | default('') in unused and absent | length == 0
         fail_msg: >-
           Name a component (for the playbook: -e component=NAME), one that the catalog does not use:
           {{ unused | join(', ') | default('there is none', true) }}. All hosts must
-          answer; these don't: {{ reach.excluded | join(', ') | default('none', true) }}. Nothing was changed.
+          answer, without --limit; these don't: {{ absent | join(', ') | default('none', true) }}. Nothing was changed.
+        quiet: true
+      run_once: true
+
+    - name: Check that no deployed service uses the component
+      ansible.builtin.assert:
+        that: ansible_play_hosts | map('extract', hostvars, ['data_users', 'users']) is not any
+        fail_msg: >-
+          {{ component }} is in use on the hosts, although not in this catalog. Nothing was changed.
+          Next: git pull. If you have just removed it from the catalog: tandem deploy
         quiet: true
       run_once: true
 

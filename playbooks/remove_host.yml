@@ -4,12 +4,10 @@
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
-
-- name: Lock the platform for other deployments
-  import_playbook: plays/lock.yml
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
   vars:
+    tandem_access: change
     lock_what: removing a host
 
 - name: Check that the platform does not need the host
@@ -41,6 +39,12 @@
       run_once: true
       register: reviewed
 
+- name: Show what uses the data
+  import_playbook: plays/users.yml
+  vars:
+    data_kind: volume
+    data_host: "{{ host | default('none') }}"
+
 - name: Record the deployment
   import_playbook: plays/record.yml
 
@@ -52,6 +56,11 @@
     service_alone: []
     service_timeouts: "{{ platform.timeouts.haproxy }}"
   tasks:
+    - name: Name the files that only this host has
+      ansible.builtin.debug:
+        msg: "No other host has the files in these volumes. Copy them before you erase its disks."
+      when: data_users.users | length > 0
+
     - name: Silence the host's alerts
       ansible.builtin.include_tasks: tasks/silence.yml
       vars:
@@ -69,3 +78,4 @@
     - name: Show the next step
       ansible.builtin.debug:
         msg: "Next: remove {{ inventory_hostname }} from the inventory and from your DNS, and run tandem deploy."
+      when: not ansible_check_mode

@@ -7,17 +7,13 @@
   import_playbook: validate.yml
   tags: [always]
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
   tags: [always]
-
-- name: Compare the hosts with the secret store
-  import_playbook: plays/compare.yml
-  tags: [always]
-
-- name: Review the deployment
-  import_playbook: plays/review.yml
-  tags: [always]
+  vars:
+    tandem_access: change
+    review_step: deploy
+    lock_what: replacing the failover monitor
 
 # On all hosts: if the host of the monitor does not answer, this must fail, too.
 - name: Check the state

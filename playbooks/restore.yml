@@ -5,12 +5,10 @@
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
-
-- name: Lock the platform for other deployments
-  import_playbook: plays/lock.yml
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
   vars:
+    tandem_access: change
     lock_what: restoring the databases
 
 - name: Check the confirmation
@@ -28,6 +26,11 @@
           these hosts don't: {{ reach.excluded | join(', ') | default('none', true) }}.
         quiet: true
       run_once: true
+
+- name: Show what uses the data
+  import_playbook: plays/users.yml
+  vars:
+    data_kind: database
 
 # An earlier run may have stopped here.
 - name: Start the failover monitor

@@ -8,19 +8,13 @@
   import_playbook: validate.yml
   tags: [always]
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
-  tags: [always]
-
-- name: Compare the hosts with the secret store
-  import_playbook: plays/compare.yml
-  tags: [always]
-
-- name: Review the deployment
-  import_playbook: plays/review.yml
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
   tags: [always]
   vars:
+    tandem_access: change
     review_step: restore
+    lock_what: restoring the databases
 
 # Without data on a node, its host is new. An interrupted run leaves the data that it has restored, and its state.
 - name: Check the state

@@ -4,8 +4,15 @@
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
+  vars:
+    tandem_access: read
+
+- name: Show what uses the data
+  import_playbook: plays/users.yml
+  vars:
+    data_kind: database
 
 - name: Find the primary of the database
   import_playbook: plays/primary.yml

@@ -6,14 +6,12 @@
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
-
-- name: Lock the platform for other deployments
-  import_playbook: plays/lock.yml
-  when: confirm | default('') | length > 0
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
   vars:
+    tandem_access: "{{ 'change' if confirm is defined else 'read' }}"
     lock_what: "restoring {{ volume | default('a volume') }}"
+    review_services: "{{ (volume | default('')).partition(':')[0] }}"
 
 - name: Select the host
   hosts: platform:!unreachable
@@ -50,6 +48,13 @@
       ansible.builtin.group_by:
         key: "{{ 'volume_restored' if inventory_hostname in selected else 'volume_others' }}"
       changed_when: false
+
+- name: Show what uses the data
+  import_playbook: plays/users.yml
+  vars:
+    data_kind: volume
+    data_name: "{{ platform.volumes[volume].folder }}"
+    data_host: volume_restored
 
 - name: Plan the restore
   hosts: volume_restored

@@ -6,15 +6,12 @@
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
-
-- name: Lock the platform for other deployments
-  import_playbook: plays/lock.yml
-
-- name: Check that no other component needs a change
-  import_playbook: plays/selected_services.yml
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
   vars:
+    tandem_access: change
+    review_services: "{{ service | default('') }}"
+    deploy_selected: true
     deploy_needs_releases: true
 
 - name: Save new secrets on the hosts

@@ -21,20 +21,15 @@
         quiet: true
       run_once: true
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
-
-- name: Lock the platform for other deployments
-  import_playbook: plays/lock.yml
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
+  vars:
+    tandem_access: change
+    lock_what: rotating a signing key
+    review_builds: true
 
 - name: Read the state of the hosts
-  hosts: platform:!unreachable
-  gather_facts: false
-  become: true
-  tasks:
-    - name: Read the state of files, units and packages
-      tandem.platform.host_state:
-      register: host_state
+  import_playbook: plays/state.yml
 
 - name: Create the next key, or remove the previous one
   hosts: edge:app:!unreachable
@@ -61,6 +56,9 @@
   import_playbook: plays/secrets.yml
   vars:
     secrets_compared: true
+
+- name: Record the deployment
+  import_playbook: plays/record.yml
 
 - name: Build the releases
   import_playbook: plays/build.yml

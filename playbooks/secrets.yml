@@ -9,18 +9,13 @@
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
-  when: step | default('list') in ['set', 'join']
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
   vars:
-    # Before the first deployment, there may be no hosts yet.
-    hosts_required: "{{ step == 'join' }}"
-
-- name: Get the newest secrets
-  import_playbook: plays/compare.yml
-  when: step | default('list') in ['set', 'join']
-  vars:
+    tandem_access: "{{ {'set': 'lock', 'join': 'operate'}.get(step | default('list'), 'local') }}"
+    lock_what: storing a secret
     recovery_key_file: "{{ file if step == 'join' else '' }}"
+    hosts_required: "{{ step == 'join' }}"  # before the first deployment, there may be no hosts yet
 
 - name: Read or write the secret store
   hosts: platform
@@ -28,14 +23,6 @@
   vars:
     deployed: "{{ ansible_play_hosts | map('extract', hostvars) | selectattr('secret_copy.seen.record.platform', 'defined') | length > 0 }}"
   tasks:
-    - name: Lock the platform for other deployments
-      tandem.platform.deploy_lock:
-        what: storing a secret
-      delegate_to: "{{ ansible_play_hosts | difference(groups['unreachable'] | default([])) | first | default(inventory_hostname) }}"
-      become: true
-      run_once: true
-      when: step | default('list') == 'set' and deployed
-
     - name: Read or write the secret store
       tandem.platform.service_secret:
         services: "{{ platform.services | combine(platform.provided_secrets) }}"

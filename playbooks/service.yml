@@ -9,12 +9,12 @@
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
-
-- name: Compare the hosts with the secret store
-  import_playbook: plays/compare.yml
-  when: verb | default(action | default('')) not in ['ps', 'releases', 'logs']
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
+  vars:
+    tandem_access: "{{ {'ps': 'read', 'releases': 'read', 'logs': 'read', 'down': 'change'}.get(verb | default(action | default('')), 'operate') }}"
+    lock_what: "removing {{ service | default('a service') }}"
+    review_services: "{{ service | default('') }}"
 
 - name: Validate the arguments, and show what was asked for
   import_playbook: reads/service.yml

@@ -6,23 +6,12 @@
   import_playbook: validate.yml
   tags: [always]
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
   tags: [always]
   vars:
-    previews_later: true
-
-- name: Lock the platform for other deployments
-  import_playbook: plays/lock.yml
-  tags: [always]
-
-- name: Review the deployment
-  import_playbook: plays/review.yml
-  tags: [always]
-
-- name: Read the previews
-  import_playbook: plays/previews.yml
-  tags: [always]
+    tandem_access: change
+    review_step: deploy
 
 - name: Save new secrets on the hosts
   import_playbook: plays/secrets.yml

@@ -7,6 +7,10 @@
   become: true
   any_errors_fatal: true
   tasks:
+    - name: End without secrets
+      ansible.builtin.meta: end_play
+      when: tandem_access in ['local', 'read']
+
     - name: Read which platform the hosts belong to
       tandem.platform.secret_copy:
         # An entered key has to open the copy.

@@ -1,13 +1,14 @@
 ---
-- name: Compare the hosts with the secret store
-  import_playbook: compare.yml
-
 # Only one deployment at a time. The lock is on the first host that responds. `lock_what` tells others what this run does.
 - name: Lock the platform for other deployments
   hosts: platform:!unreachable
   gather_facts: false
   become: true
   tasks:
+    - name: End without a lock
+      ansible.builtin.meta: end_play
+      when: tandem_access in ['local', 'read', 'operate']
+
     - name: Lock the platform for other deployments
       tandem.platform.deploy_lock:
         patience: "{{ lock_patience | default(0) }}"

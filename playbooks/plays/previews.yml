@@ -12,8 +12,8 @@
     - name: End without previews
       ansible.builtin.meta: end_play
       when: >-
-        previews_later | default(false)
-        or ((platform | default({})).previews | default(none) is none and not preview_wanted | default(false))
+        tandem_access | default('') == 'local' or without_previews | default(false)
+        or (platform.previews is none and not preview_wanted | default(false))
 
     - name: Read the previews
       ansible.builtin.include_tasks: ../tasks/previews.yml

@@ -5,6 +5,10 @@
   hosts: platform
   gather_facts: false
   tasks:
+    - name: End without a connection
+      ansible.builtin.meta: end_play
+      when: tandem_access | default('') == 'local'
+
     - name: Find the hosts that do not answer
       tandem.platform.reach:
         required: "{{ hosts_required | default(true) }}"
@@ -27,7 +31,3 @@
           Excluded from this run: {{ reach.reasons.items() | map('join', ' (') | join('), ') }}). Nothing was changed
           there; run this playbook again when they are back.
       run_once: true
-
-# With `previews_later`, site.yml reads them when no other deployment can change them.
-- name: Read the previews
-  import_playbook: previews.yml

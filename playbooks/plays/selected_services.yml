@@ -1,5 +1,5 @@
 ---
-# For playbooks that deploy only some services, `-e service=NAME[,NAME]`. Sets `deploy_services` (they and their parts) and, on
+# With `deploy_selected`, for playbooks that deploy only `-e service=NAME[,NAME]`. Sets `deploy_services` (they and their parts) and, on
 # their hosts, `deploy_found` (what is deployed; with `deploy_needs_releases`, also the releases of these services).
 - name: Check that no other component needs a change
   hosts: platform:!unreachable
@@ -14,6 +14,10 @@
       {{ (platform.views[inventory_hostname].nginx or {}).sites | default({}) | dict2items | selectattr('key', 'in', deploy_services) }}
     differ: "{{ interfaces | dict2items | difference(deploy_found.interfaces | dict2items) | map(attribute='key') }}"
   tasks:
+    - name: End for other playbooks
+      ansible.builtin.meta: end_play
+      when: not deploy_selected | default(false)
+
     - name: Check the names of the services
       ansible.builtin.assert:
         that: names | difference(platform.services) | length == 0

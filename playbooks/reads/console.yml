@@ -1,6 +1,9 @@
 ---
 # The part of console.yml after the validation. `tandem console` runs it alone (src/tandem_cli/runner/reading.py).
 # Also for hosts that do not answer: they can return while the console runs.
+- name: Check whose hosts they are
+  import_playbook: ../plays/owner.yml
+
 - name: Describe the platform for the console
   hosts: platform
   gather_facts: false

@@ -1,6 +1,9 @@
 ---
 # The part of service.yml that validates the arguments and shows instances, releases or logs. `tandem ps`, `releases` and `logs`
 # run it alone, and only the tasks with the verb's tag (src/tandem_cli/runner/reading.py).
+- name: Check whose hosts they are
+  import_playbook: ../plays/owner.yml
+
 - name: Validate the arguments, and show what was asked for
   hosts: platform:!unreachable
   gather_facts: false

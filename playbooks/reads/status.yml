@@ -1,5 +1,8 @@
 ---
 # The part of status.yml after the validation. `tandem status` runs it alone (src/tandem_cli/runner/reading.py).
+- name: Check whose hosts they are
+  import_playbook: ../plays/owner.yml
+
 - name: Get the state of the hosts
   hosts: platform:!unreachable
   gather_facts: false

@@ -16,14 +16,15 @@ from typing import Any
 from ansible.errors import AnsibleActionFail, AnsiblePromptInterrupt, AnsiblePromptNoninteractive
 from ansible.plugins.action import ActionBase
 
+from ..filter.service_family import service_family
 from ..plugin_utils.problems import listing
 from ..plugin_utils.releases.deployer import deployer
 from ..plugin_utils.review import changes, checkouts, record
-from ..plugin_utils.review.findings import CONFIRM, Finding, Level, lines, needs_confirmation
+from ..plugin_utils.review.findings import CONFIRM, CONFIRM_CHANGE, Finding, Level, lines, needs_confirmation
 from ..plugin_utils.review.record import INVENTORY, Record, Run
 from ..plugin_utils.secrets import published
 
-STEPS = ["deploy", "restore", "preview", "remove_host", "doctor"]
+STEPS = ["deploy", "restore", "change", "preview", "remove_host", "doctor"]
 UNCHANGED = "Nothing was changed."
 
 
@@ -41,6 +42,7 @@ class ActionModule(ActionBase):
             argument_spec={
                 "step": {"type": "str", "choices": STEPS, "default": "deploy"},
                 "services": {"type": "list", "elements": "str", "default": []},
+                "builds": {"type": "bool", "default": True},
                 "host": {"type": "str"},
                 "assume_yes": {"type": "bool", "default": False},
             },
@@ -56,20 +58,25 @@ class ActionModule(ActionBase):
             return {**result, "record": record.without_host(before, given["host"], by, place, now).plain()}
         if step == "preview":
             return {**result, "record": before.plain(), "warnings": _check_preview(before, platform)}
-        folders = _folders(platform, place, given["services"])
+        services = _with_parts(platform["services"], given["services"])
+        folders = _folders(platform, place, services) if given["builds"] else {INVENTORY: place}
         run = Run(
             platform["described"],
             checkouts.commits(folders),
             by,
             place,
-            given["services"] or None,
-            _is_partial(variables),
+            services or None,
+            step == "change" or _is_partial(variables),
         )
-        found += changes.changes(before, run, _outdated(before, run, folders))
+        compare = changes.behind if step == "change" else changes.changes
+        found += compare(before, run, _outdated(before, run, folders))
+        nodes = [host["inventory_hostname"] for host in hosts if host["secret_copy"].get("node")]
+        found += changes.former_nodes(nodes, variables["groups"]["data"])
         if step == "deploy" and not variables.get("ansible_limit") and _is_copy(platform, hosts):
             found.append(changes.copied_folder(bool(platform["provided_secrets"])))
         strict = before.confirm_changes or platform["confirm_changes"]
-        warnings = self._decide(found, strict, given["assume_yes"])
+        confirm = CONFIRM_CHANGE if step == "change" else CONFIRM
+        warnings = self._decide(found, strict, given["assume_yes"], confirm)
         return {**result, "record": record.after(before, run, now).plain(), "warnings": warnings}
 
     def _record(self, hosts: list[Mapping[str, Any]], variables: Mapping[str, Any]) -> Record:
@@ -80,7 +87,7 @@ class ActionModule(ActionBase):
         others = " ".join(self._templar.template(variables.get("base_etc_hosts_extra", []))).split()
         return replace(found, hosts=[host for host in found.hosts if host not in others])
 
-    def _decide(self, found: list[Finding], strict: bool, assume_yes: bool) -> list[str]:
+    def _decide(self, found: list[Finding], strict: bool, assume_yes: bool, confirm: str) -> list[str]:
         """Return the warnings of a run that continues. Raises `AnsibleActionFail` for one that must not."""
         everything = lines(found, "error", "danger", "question", "notice")
         if lines(found, "error"):
@@ -96,7 +103,7 @@ class ActionModule(ActionBase):
             answer = self._display.prompt_until("\n".join([*everything, "Continue? [y/N]"]))
         except (AnsiblePromptNoninteractive, OSError):
             if needs_confirmation(found, strict):
-                raise AnsibleActionFail("\n".join([*everything, f"{UNCHANGED} {CONFIRM}"])) from None
+                raise AnsibleActionFail("\n".join([*everything, f"{UNCHANGED} {confirm}"])) from None
             return [
                 *warnings,
                 "To stop such runs: platform_confirm_changes: true (docs/explanation/mistakes.md)",
@@ -136,6 +143,11 @@ def _check_preview(before: Record, platform: Mapping[str, Any]) -> list[str]:
         )
     unknown = "The hosts have no record of their settings, so the preview applies these. Next: tandem deploy"
     return [] if before.settings else [unknown]
+
+
+def _with_parts(catalog: Mapping[str, Any], names: list[str]) -> list[str]:
+    """Return names, and all entries that share a release with them."""
+    return sorted({*names, *service_family(catalog, [name for name in names if name in catalog])})
 
 
 def _folders(platform: Mapping[str, Any], inventory: str, services: list[str]) -> dict[str, str]:

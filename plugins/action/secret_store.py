@@ -15,7 +15,7 @@ from ansible.plugins.action import ActionBase
 
 from ..plugin_utils.controller.other_plugins import secret_lookup
 from ..plugin_utils.releases.deployer import deployer
-from ..plugin_utils.secrets import authority
+from ..plugin_utils.secrets import authority, identity
 from ..plugin_utils.secrets.shared import SharedStore
 from ..plugin_utils.secrets.store import SecretError
 
@@ -46,9 +46,10 @@ class ActionModule(ActionBase):
                 case "compare":
                     file = arguments["key_file"]
                     key = Path(file).read_text(encoding="utf-8").strip() if file else None
+                    begins = identity.read(store.directory) is None
                     store.compare(arguments["seen"] or {}, key)
                     authority.complete(store.store)
-                    result["fetched"] = store.fetched
+                    result["fetched"] = store.fetched or begins
                 case "prepare":
                     result["needed"] = bool(store.prepare(arguments["secrets"], arguments["seen"]))
                 case "confirm":

@@ -24,12 +24,14 @@ options:
         C(static_sites), too.
       - For V(previews), C(platform.previews). For V(api_clients), C(platform).
       - For V(dead_letters), by host the results of M(tandem.platform.service_command) in a loop over the consumers.
+      - For V(data_users), C(kind), C(hosts) with the C(users) of M(tandem.platform.data_users) by host, and
+        C(unreachable).
     type: raw
     required: true
   kind:
-    description: What is reported. V(dead_letters) has only a document.
+    description: What is reported. V(dead_letters) has only a document, and V(data_users) only a text.
     type: str
-    choices: [instances, releases, backups, previews, api_clients, dead_letters]
+    choices: [instances, releases, backups, previews, api_clients, dead_letters, data_users]
     required: true
   output_format:
     description: V(json) for the document.
@@ -55,6 +57,7 @@ TEXTS: dict[str, Callable[[Any], Any]] = {
     "backups": backups.hosts_text,
     "previews": lists.previews_text,
     "api_clients": lists.api_clients_text,
+    "data_users": lists.data_users_text,
 }
 DOCUMENTS: dict[str, Callable[[Any], Any]] = {
     "instances": services.instances_document,

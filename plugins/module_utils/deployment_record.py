@@ -18,6 +18,10 @@ from .services import host
 
 RECORD = FOLDER / "deployed.json"
 HOSTS = Path("/etc/hosts")
+NODE = (
+    Path("/var/lib/postgresql/17/node/PG_VERSION"),
+    Path("/etc/systemd/system/multi-user.target.wants/tandem-postgres.service"),
+)
 
 
 def read(path: Path = RECORD, hosts: Path = HOSTS) -> dict[str, Any]:
@@ -30,6 +34,11 @@ def read(path: Path = RECORD, hosts: Path = HOSTS) -> dict[str, Any]:
             with suppress(host.HostError):  # the deployment replaces a damaged manifest
                 services[name] = _service(host.manifest(name))
     return {"hosts": _hosts(hosts), "services": services}
+
+
+def has_node() -> bool:
+    """Return whether this host has the data of a Postgres node, and starts it."""
+    return all(map(os.path.exists, NODE))
 
 
 def write(record: Mapping[str, Any], path: Path = RECORD) -> None:

@@ -70,6 +70,8 @@ def replaced_keys(known: Histories, new: Histories) -> list[str]:
 def check(record: Mapping[str, Any], folder: Path = FOLDER) -> None:
     """Raise `CopyError` if the copy with this record must not replace the present one."""
     present = _json(folder / RECORD)
+    if present and present["platform"] != record["platform"]:
+        raise CopyError("This host belongs to another platform. Next: correct its ansible_host")
     other = present and present["fingerprint"] != record["fingerprint"]
     if present and present["version"] + other > record["version"]:
         raise CopyError(f"{present['by']} saved newer secrets meanwhile. Next: run this again")

@@ -19,17 +19,23 @@ options:
     description:
       - C(deploy) is as described.
       - C(restore) is the same for new hosts that get the secrets of a lost platform.
+      - C(change) is for other playbooks that deploy configuration or delete data. It names what the checkout lacks.
+        A missing service or host always needs a confirmation.
       - C(preview) fails if the inventory is not the deployed one.
       - C(remove_host) returns the record without O(host).
       - C(doctor) only reports the examination, and fails if a deployment would not continue.
     type: str
-    choices: [deploy, restore, preview, remove_host, doctor]
+    choices: [deploy, restore, change, preview, remove_host, doctor]
     default: deploy
   services:
-    description: Only these entries of the catalog are deployed. Empty for all.
+    description: The run concerns only these entries of the catalog, with their parts. Empty for all.
     type: list
     elements: str
     default: []
+  builds:
+    description: Whether the run builds apps. If not, only the commit of the inventory counts.
+    type: bool
+    default: true
   host:
     description: The host that is removed.
     type: str

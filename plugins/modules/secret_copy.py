@@ -18,14 +18,16 @@ short_description: Read or save the encrypted copy of the secret store on a host
 description:
   - All hosts of a platform have an encrypted copy of its secret store, and a record of who saved it. No host has the
     recovery key that decrypts it.
+  - Each step fails on a host of another platform.
   - C(read) returns what the host knows, for M(tandem.platform.secret_store).
+  - C(identify) only checks the platform. If the host can't be asked, it warns, and leaves the error to later tasks.
   - C(save) saves the copy that M(tandem.platform.secret_store) has prepared, reads it back, and keeps the last
     20 copies. It refuses one whose CA or keys of backups have changed without a rotation.
 options:
   step:
     description: What to do.
     type: str
-    choices: [read, save]
+    choices: [read, identify, save]
     default: read
   known:
     description:
@@ -64,6 +66,10 @@ deployed:
   description: The record of what was deployed, for M(tandem.platform.review).
   type: dict
   returned: when C(step) is C(read)
+node:
+  description: Whether the host starts a Postgres node.
+  type: bool
+  returned: when C(step) is C(read)
 """
 
 
@@ -71,7 +77,7 @@ def main() -> None:
     """Read or save."""
     module = AnsibleModule(
         argument_spec={
-            "step": {"type": "str", "choices": ["read", "save"], "default": "read"},
+            "step": {"type": "str", "choices": ["read", "identify", "save"], "default": "read"},
             "known": {"type": "str", "default": ""},
             "record": {"type": "dict", "default": {}},
             "copy": {"type": "str", "default": ""},
@@ -79,10 +85,11 @@ def main() -> None:
         supports_check_mode=True,
     )
     parameters = module.params
-    if parameters["step"] == "read":
+    if parameters["step"] != "save":
         seen = secret_copy.read(parameters["known"])
         new = not (seen["record"] or seen["authority"])
-        module.exit_json(changed=False, seen=seen, new=new, deployed=deployment_record.read())
+        deployed, node = deployment_record.read(), deployment_record.has_node()
+        module.exit_json(changed=False, seen=seen, new=new, deployed=deployed, node=node)
     record = parameters["record"]
     changed = secret_copy.outdated(record)
     try:

@@ -46,7 +46,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 fetched:
-  description: Whether secrets were fetched from the hosts.
+  description: Whether secrets were fetched from the hosts, or the store got the id of a new platform.
   type: bool
   returned: when C(step) is C(compare)
 needed:

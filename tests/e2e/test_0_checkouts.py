@@ -96,6 +96,58 @@ def test_an_older_checkout(lab, user):
     assert restorable(lab, user) == "precious"
 
 
+def test_other_commands_from_a_checkout_without_the_change_of_a_colleague(lab, user):
+    change(user, lambda services: services["notes"]["secrets"].append({"name": "k", "kind": "ec-p256"}))
+    mine = commit(user.folder, {})
+    blog = {"port": 5100, "routes": ["/blog/"], "redis": True, "volumes": []}
+    change(user, lambda services: services.update(blog=services["notes"] | blog | {"secrets": []}))
+    commit(user.folder, {})
+    user.tandem("deploy")
+    user.tandem("redis", "blog", "SET", "job", "precious")
+    git(user.folder, "checkout", "-q", mine)
+    for words in ("remove-component redis", "secrets rotate-signing-key notes/k", "db rebuild-standby node1"):
+        assert "the service blog" in refused(lab, user, *words.split(), "--yes"), words
+    shown = refused(lab, user, "remove-component", "redis", "--yes", "-e", "assume_yes=true")
+    assert "The component redis is used by blog, on node1, node2." in shown and "is in use" in shown
+    user.tandem("restart", "notes")
+    git(user.folder, "checkout", "-q", "main")
+    assert "precious" in user.tandem("redis", "blog", "GET", "job").shown
+    change(user, lambda services: services.pop("blog"))
+    commit(user.folder, {})
+    user.tandem("deploy", "--yes")
+    assert "Redis has the data of: blog" in user.tandem("remove-component", "redis", "--check").shown
+    user.tandem("remove-component", "redis", "--yes")
+    assert lab.run(HOST, "test -e /var/lib/tandem-redis").returncode
+
+
+def test_a_new_project_with_the_address_of_this_platform(lab, user):
+    (compose := user.home / "wiki").mkdir()
+    wiki = {
+        "image": "example.org/wiki:1",
+        "ports": ["80:3000"],
+        "environment": {"API_TOKEN": "dummy-token-1"},
+    }
+    (compose / "compose.yaml").write_text(yaml.safe_dump({"services": {"wiki": wiki}}))
+    before, user.folder = lab.run(HOST, STATE).stdout, user.home
+    options = ("--name=wiki.example.org", f"--hosts={user.hosts[0]}", f"--user={lab.env()['ssh']['user']}")
+    user.tandem("new", "other", "--compose=wiki", "--no-observability", "--operators=0.0.0.0/0", *options)
+    assert lab.run(HOST, STATE).stdout == before
+    user.folder /= "other"
+    for words in ("deploy --yes", "status", "backups", "logs", "stop wiki", "unlock --yes", "ssh node1 true"):
+        assert "node1 belongs to another platform" in refused(lab, user, *words.split()), words
+    assert not list(user.folder.glob("inventory/.secrets/ca/*"))
+
+
+def test_the_host_of_the_database_stays_in_its_group(lab, user):
+    edit(user, HOSTS, lambda found: platform(found)["children"].update(data={"hosts": {"node2": {}}}))
+    assert "node1 runs a Postgres node" in refused(lab, user, "deploy", "--yes")
+
+
+def test_the_removal_of_a_host_names_its_volumes(lab, user):
+    shown = " ".join(user.tandem("hosts", "remove", "node2", "--check").shown.split())
+    assert "The volume /srv/notes is used by notes, on node2." in shown and "Copy them" in shown
+
+
 def test_a_preview_does_not_apply_the_inventory_of_its_branch(lab, user):
     git(user.folder, "checkout", "-qb", "cart")
     edit(user, SETTINGS, lambda found: found["platform_firewall"].update(isolation=False))

@@ -95,7 +95,7 @@ def derive(inputs: Inputs, files: ProjectFiles, calendar: Calendar = calendar_pr
         check_services(catalog, inventory, reserved, report)
         check_events(catalog, report)
         check_schedules(catalog, inventory, calendar, report)
-        check_files(catalog, platform.project_dir, files, report)
+        check_files(catalog, platform.project_dir, files, report, platform.secrets_dir)
         check_event_programs(catalog, platform, files, report)
         check_gateway(platform.gateway, catalog, report)
         check_prometheus(platform.prometheus, scrape_jobs(components), platform.project_dir, files, report)

@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""Previews, API clients and dead letters, as text and as documents."""
+"""Previews, API clients, dead letters and the users of data, as text and as documents."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.times import iso
+from ..problems import listing
 from .columns import in_columns
 
 PREVIEW_COLUMNS = ("branch", "service", "name", "expires", "by", "url")
@@ -104,3 +105,16 @@ def _values(output: str) -> Iterator[tuple[str, Any]]:
         if text := output[start:end].strip():
             yield text, value
         start = end + (output[end : end + 1] == "\n")
+
+
+def data_users_text(found: Mapping[str, Any]) -> str:
+    """Return which services use data that is about to be deleted or replaced, and which hosts were not asked."""
+    uses = [(data, names, host) for host, users in found["hosts"].items() for data, names in users.items()]
+    kind = "Redis of" if found["kind"] == "redis" else found["kind"]
+    lines = []
+    for name in sorted({data for data, _, _ in uses}):
+        services = {service for data, names, _ in uses if data == name for service in names}
+        hosts = [host for data, _, host in uses if data == name]
+        lines.append(f"The {kind} {name} is used by {listing(services)}, on {listing(hosts)}.")
+    unknown = [f"Not asked: {listing(found['unreachable'])}."] if found["unreachable"] else []
+    return "\n".join([*(lines or [f"No service on {listing(found['hosts'])} uses such data."]), *unknown])

@@ -21,6 +21,44 @@ def changes(record: Record, run: Run, outdated: Collection[str]) -> list[Finding
     return found
 
 
+def behind(record: Record, run: Run, outdated: Collection[str]) -> list[Finding]:
+    """Return what a checkout lacks, for a command that is no deployment, but acts on what its inventory says.
+
+    Nobody runs such a command to remove a service or a host, so that always needs a confirmation.
+    """
+    missing = []
+    if run.services is None:
+        missing += [
+            f"the service {name}" for name in record.services if name not in run.described["services"]
+        ]
+        missing += [f"the host {name}" for name in record.hosts if name not in run.described["hosts"]]
+    commits = sorted({f"the commit {record.commits[name]['id'][:10]}" for name in outdated})
+    values = [f"the value of {key}" for key in _reverted(record, run, outdated)]
+    if not (lacking := [*missing, *commits, *values]):
+        return []
+    last = f" {_last(record)}, from {record.place}." if record.number else ""
+    return [
+        Finding(
+            "danger" if missing else "question",
+            f"This checkout lacks what is deployed: {listing(lacking)}.{last} Next: git pull; or tandem deploy, if "
+            "you want that change",
+        )
+    ]
+
+
+def former_nodes(having: Collection[str], wanted: Collection[str]) -> list[Finding]:
+    """Return an error for the hosts that have a Postgres node, but are not in the group `data`."""
+    return [
+        Finding(
+            "error",
+            f"{host} runs a Postgres node, which may be the primary, but is not in the group data. The other hosts "
+            "would no longer reach it. Next: add it to that group again (docs/how-to/replace-hosts.md)",
+        )
+        for host in having
+        if host not in wanted
+    ]
+
+
 def copied_folder(shares_buckets: bool) -> Finding:
     """Return the finding for a folder whose secrets were deployed, but to none of these hosts."""
     buckets = ", and write into its S3 buckets" if shares_buckets else ""
@@ -48,20 +86,23 @@ def _checkouts(record: Record, run: Run, outdated: Collection[str]) -> Iterator[
         )
 
 
-def _reverts(record: Record, run: Run, outdated: Collection[str]) -> Iterator[Finding]:
-    """Name the settings that get a former value, unless their author has seen the deployed ones."""
+def _reverted(record: Record, run: Run, outdated: Collection[str]) -> list[str]:
+    """Return the settings that get a former value, unless their author has seen the deployed ones."""
     deployed = record.commits.get(INVENTORY)
     has_commit = deployed is not None and INVENTORY in run.commits and not deployed["dirty"]
     if INVENTORY not in outdated and (has_commit or (record.by, record.place) == (run.by, run.place)):
-        return
-    reverted = [
+        return []
+    return [
         key
         for key, value in run.settings(record).items()
         if value != record.value(key)
         # Removed hosts and services have findings of their own.
         and (value in record.settings.get(key, ()) if value else not key.startswith((SERVICE, "hosts.")))
     ]
-    if reverted:
+
+
+def _reverts(record: Record, run: Run, outdated: Collection[str]) -> Iterator[Finding]:
+    if reverted := _reverted(record, run, outdated):
         yield Finding(
             "question",
             f"These settings would be removed or get a former value: {listing(reverted)}. {_last(record)}, from "

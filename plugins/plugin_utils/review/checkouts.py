@@ -9,7 +9,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from ..releases import children
+from ..releases import git
 from ..releases.deployer import repository_of
 
 # `id`; `time` of the commit, in seconds of time.time(); `dirty`: tracked files are changed.
@@ -52,8 +52,5 @@ def _head(repository: Path) -> Commit | None:
 @cache
 def _git(repository: Path, *words: str) -> tuple[bool, str]:
     """Return whether git succeeds, and its output. A checkout does not change during a task."""
-    try:
-        done = children.run(["git", "-C", repository, *words], capture_output=True, text=True)
-    except FileNotFoundError:
-        return False, ""
-    return done.returncode == 0, str(done.stdout).strip()
+    said = git.ask(repository, *words)
+    return said is not None, (said or "").strip()

@@ -46,7 +46,7 @@ def describe(
             name: _service(name, platform["services"][name], views.get(name, {"interface": sites.get(name)}))
             for name in names
         },
-        "settings": {key: _digest(value, paths) for key, value in values.items()},
+        "settings": {key: digest(value, paths) for key, value in values.items()},
     }
 
 
@@ -69,7 +69,8 @@ def _service(name: str, entry: Mapping[str, Any], view: Mapping[str, Any]) -> di
     }
 
 
-def _digest(value: Any, folders: Iterable[str]) -> str:
+def digest(value: Any, folders: Iterable[str] = ()) -> str:
+    """Return what the record has in the place of a value. `folders` are left out of it."""
     text = json.dumps(_with_text_keys(value), sort_keys=True, ensure_ascii=False, default=str)
     for folder in folders:
         text = text.replace(folder, "")

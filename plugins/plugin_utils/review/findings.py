@@ -11,6 +11,8 @@ from typing import Literal
 # notice: the run continues. question: it asks if it can. danger: it needs a confirmation. error: it stops.
 Level = Literal["notice", "question", "danger", "error"]
 CONFIRM = "To continue anyway: --yes (for ansible-playbook: -e assume_yes=true)"
+# The option --yes of other commands than deployments answers only their own question.
+CONFIRM_CHANGE = "To continue anyway: -e assume_yes=true"
 
 
 @dataclass(frozen=True)

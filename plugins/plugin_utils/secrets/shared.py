@@ -9,7 +9,6 @@ A run begins with the newest version (`compare`), and saves new secrets on the h
 from __future__ import annotations
 
 import json
-import os
 import time
 from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass, field
@@ -54,6 +53,9 @@ class SharedStore:
         """
         comparison.check_version(seen, collection_version())
         own = identity.read(self.directory)
+        # Secrets of services can be stored before the folder has a recovery key.
+        given = list(files_of(self.directory))
+        is_new = own is None and all(name.startswith("services/") for name in given)
         comparison.check_platform(seen, own.platform if own else None)
         lost = published.lost(self.directory)
         newest = comparison.newest(seen, published.read(self.directory).fingerprint)
@@ -69,9 +71,11 @@ class SharedStore:
         if deployed and newest is None:
             lost += first_format.fetch_missing(self.store, seen)
         if identity.read(self.directory) is None:
-            self._begin(encrypted=not files_of(self.directory))
+            self._begin(encrypted=is_new)
         if identity.key_of(self.directory) is None:
             raise SecretError(f"{identity.no_key(self.directory)}. Nothing was changed")
+        for name in given if is_new else ():
+            self.store.write(name, self.store.read(name))
         self._check_keys([opened, *(found["record"].get("keys", {}) for found in seen.values())])
         self._note_missing(lost)
 
@@ -110,7 +114,7 @@ class SharedStore:
         own = identity.read(self.directory)
         if own is None or identity.key_of(self.directory) is None:
             raise SecretError(identity.no_key(self.directory))
-        if os.environ.get(recovery_keys.VARIABLE):
+        if recovery_keys.given():
             raise SecretError(
                 f"the recovery key comes from {recovery_keys.VARIABLE}, which can't be changed here. Next: "
                 "run this where `tandem secrets join` was run"

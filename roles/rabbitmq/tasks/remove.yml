@@ -12,11 +12,15 @@
   check_mode: false
   run_once: true
 
+- name: Show the number of messages
+  ansible.builtin.debug:
+    msg: "The queues of RabbitMQ have {{ __rabbitmq_messages.stdout }} messages."
+  run_once: true
+
 - name: Check the confirmation
   ansible.builtin.assert:
     that: component_confirmed
-    fail_msg: >-
-      This deletes RabbitMQ's data, with {{ __rabbitmq_messages.stdout }} messages in its queues. Add -e confirm=rabbitmq. Nothing was changed.
+    fail_msg: This deletes RabbitMQ's data. Add -e confirm=rabbitmq. Nothing was changed.
     quiet: true
   run_once: true
 

@@ -10,7 +10,6 @@ import click
 
 from tandem_cli.commands.common import (
     Group,
-    confirm,
     examples,
     has_terminal,
     json_option,
@@ -19,7 +18,8 @@ from tandem_cli.commands.common import (
     reading_options,
     yes_option,
 )
-from tandem_cli.runner.running import as_text, run
+from tandem_cli.commands.deleting import delete
+from tandem_cli.runner.running import run
 from tandem_cli.runner.terminal import remote_commands, run_remote
 
 
@@ -55,9 +55,9 @@ def ssh(hosts: str, command: Sequence[str], **options: Any) -> None:
     HOSTS is a host or a group of the inventory; `platform` is all of them. COMMAND runs on one after another, with its
     words as they are: for pipes, use sh -c. It also works while the catalog is invalid.
     """
-    words = [as_text(word) for word in command[command[:1] == ("--",) :]]
+    words = list(command[command[:1] == ("--",) :])
     terminal = has_terminal() and sys.stdout.isatty()
-    found = remote_commands("plays.ssh", options, pattern=as_text(hosts), command=words, terminal=terminal)
+    found = remote_commands("plays.ssh", options, pattern=hosts, command=words, terminal=terminal)
     if not found and not options["check"]:
         raise click.UsageError(f"The inventory has no host or group {hosts}.")
     if len(found) > 1 and not words:
@@ -97,5 +97,4 @@ def remove(host: str, **options: Any) -> None:
 
     It refuses if the platform needs HOST. Afterwards, remove HOST from the inventory, and deploy.
     """
-    confirm(f"Drain {host}, and power it off?", options)
-    run("remove_host", options, host=host, confirm=host)
+    delete("remove_host", f"Drain {host}, and power it off?", options, host=host, confirm=host)

@@ -15,7 +15,8 @@ from tandem_cli.commands.common import (
     playbook_options,
     reading_options,
 )
-from tandem_cli.runner.running import as_text, execute, run
+from tandem_cli.commands.deleting import delete
+from tandem_cli.runner.running import execute, run
 from tandem_cli.runner.secret_files import private_file
 
 
@@ -80,7 +81,7 @@ def unlock(**options: Any) -> None:
     if code or not holder:
         sys.exit(code)
     confirm("Remove the lock? If that run continues, it can collide with the next one.", options)
-    run("unlock", options, plays=False, confirm=as_text(holder))
+    run("unlock", options, plays=False, confirm=holder)
 
 
 @click.command(epilog=examples("remove-component rabbitmq"))
@@ -89,5 +90,5 @@ def unlock(**options: Any) -> None:
 @playbook_options
 def remove_component(component: str, **options: Any) -> None:
     """Remove a component that no service uses, with its data."""
-    confirm(f"Stop {component}, and delete all its data?", options)
-    run("remove_component", options, component=component, confirm=component)
+    question = f"Stop {component}, and delete all its data?"
+    delete("remove_component", question, options, component=component, confirm=component)

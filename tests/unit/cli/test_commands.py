@@ -97,7 +97,10 @@ def test_on_a_terminal_it_asks(run, monkeypatch, words):
     monkeypatch.setattr(Playbook, "command", None, raising=False)
     monkeypatch.setattr(common, "has_terminal", lambda: True)
     assert "[y/N]" in run(*words.split()).output
-    assert Playbook.command is None
+    if words.startswith(("hosts remove", "remove-component")):
+        assert "--check" in Playbook.command
+    else:
+        assert Playbook.command is None
 
 
 def test_commands_and_services_are_completed(run, tmp_path):

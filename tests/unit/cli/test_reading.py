@@ -162,13 +162,13 @@ def test_reading_logs_leaves_an_entry_without_a_further_connection(platform, jou
     with tempfile.TemporaryDirectory() as sockets:  # the path of a socket is short
         options = f"-F {tmp_path}/platform/config -o ControlMaster=auto -o ControlPersist=5s"
         settings = {"ANSIBLE_SSH_ARGS": options, "ANSIBLE_SSH_CONTROL_PATH_DIR": sockets}
-        done = platform("tandem_cli", "logs", "one", **settings)
+        done = platform("tandem_cli", "logs", "one", "--limit=msk1", **settings)
     assert done.returncode == 0, done.stderr
     (entry,) = map(json.loads, journal("tandem"))
     assert entry.pop("by") and entry.pop("seconds") >= 0
     assert entry == {
         "address": "127.0.0.1",
-        "command": "logs service=one follow=0",
+        "command": "logs service=one follow=0 limit=msk1",
         "result": "ok",
     }
     assert (tmp_path / "platform" / "log").read_text().count("Accepted publickey") == 1

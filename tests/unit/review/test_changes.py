@@ -9,7 +9,7 @@ from ansible_collections.tandem.platform.plugins.module_utils.services import ho
 from ansible_collections.tandem.platform.plugins.plugin_utils.derivation.derive import Inputs
 from ansible_collections.tandem.platform.plugins.plugin_utils.derivation.previews import derive_all
 from ansible_collections.tandem.platform.plugins.plugin_utils.review import record
-from ansible_collections.tandem.platform.plugins.plugin_utils.review.changes import changes
+from ansible_collections.tandem.platform.plugins.plugin_utils.review.changes import behind, changes
 from ansible_collections.tandem.platform.plugins.plugin_utils.review.description import describe
 from ansible_collections.tandem.platform.plugins.plugin_utils.review.record import INVENTORY, Record, Run
 
@@ -206,3 +206,26 @@ def test_hosts_of_earlier_versions_tell_their_services(case, tmp_path, monkeypat
     assert "users would start without the data in the database people" in renamed
     deployment_record.write(deploy(case, before).plain(), tmp_path / "deployed.json")
     assert found(case, record.newest([deployment_record.read(tmp_path / "deployed.json", hosts)])) == []
+
+
+def lacking(case, before, outdated=(), **options):
+    return [(one.level, one.text) for one in behind(before, run_of(case, **options), outdated)]
+
+
+def test_other_commands_never_leave_out_a_service_without_a_confirmation(case):
+    before = deploy(case)
+    assert lacking(case, before, by="bob@desktop") == []
+    del case.services["digest"]
+    ((level, text),) = lacking(case, before)
+    assert level == "danger" and "lacks what is deployed: the service digest." in text
+    assert lacking(case, before, services=["users"]) == []
+
+
+def test_other_commands_name_the_commit_and_the_values_that_a_checkout_lacks(case):
+    before = deploy(case, commit=FIRST)
+    case.services["users"]["redis"] = True
+    before = deploy(case, before, by="bob@desktop", commit=SECOND)
+    del case.services["users"]["redis"]
+    ((level, text),) = lacking(case, before, [INVENTORY], commit=FIRST)
+    assert level == "question"
+    assert "the commit 2222222222, the value of services.users. bob@desktop deployed last" in text

@@ -19,7 +19,13 @@ PLAYBOOK = [
         "hosts": "platform",
         "gather_facts": False,
         "tasks": [
-            {"tandem.platform.review": {"assume_yes": "{{ assume_yes | default(false) }}"}, "run_once": True}
+            {
+                "tandem.platform.review": {
+                    "step": "{{ step | default('deploy') }}",
+                    "assume_yes": "{{ assume_yes | default(false) }}",
+                },
+                "run_once": True,
+            }
         ],
     },
 ]
@@ -55,6 +61,13 @@ def run(words):
     [
         (REMOVED, {}, True, "The catalog lacks blog"),
         (REMOVED, {"platform_confirm_changes": True}, False, "To continue anyway: --yes"),
+        (REMOVED, {"step": "change"}, False, "the service blog. Next: git pull"),
+        (
+            {},
+            {"assume_yes": True, "secret_copy": {"new": False, "node": True}},
+            False,
+            "- wit1 runs a Postgres node, which may be the primary, but is not in the group data",
+        ),
         # An older checkout does not have the setting.
         ({**REMOVED, "number": 1, "confirm_changes": True}, {}, False, "The catalog lacks blog"),
         ({"hosts": ["gone"]}, {}, False, "The inventory lacks gone"),
