@@ -15,6 +15,11 @@
       run_once: true
       register: reach
 
+    - name: Let ssh notice when a host goes away
+      ansible.builtin.set_fact:
+        ansible_ssh_extra_args: "{{ reach.ssh_extra_args[inventory_hostname] }}"
+      when: inventory_hostname in reach.ssh_extra_args
+
     - name: End if all hosts answer
       ansible.builtin.meta: end_play
       when: not reach.excluded

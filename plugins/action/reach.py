@@ -14,7 +14,7 @@ from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 from ..plugin_utils.controller.reachability import targets_of, unreachable
-from ..plugin_utils.controller.ssh_command import ssh_command
+from ..plugin_utils.controller.ssh_command import ssh_command, with_probes
 
 
 class ActionModule(ActionBase):
@@ -40,7 +40,8 @@ class ActionModule(ActionBase):
             for name in (*before, *names)
             if (command := ssh_command(name, hostvars[name])) is not None
         }
-        silent = unreachable(targets_of(commands), commands, float(self._task.args.get("timeout", 2)))
+        targets = targets_of(commands)
+        silent = unreachable(targets, commands, float(self._task.args.get("timeout", 2)))
         reasons = {name: reason for name, reason in silent.items() if name in names}
         first = next((name for name in (*before, *names) if name not in silent), "")
         if names and len(reasons) == len(names) and self._task.args.get("required", True):
@@ -49,6 +50,9 @@ class ActionModule(ActionBase):
                 + "; ".join(f"{name}: {reason}" for name, reason in reasons.items())
                 + ". Next: check the network between here and the hosts, and that they run."
             )
+        result["ssh_extra_args"] = {
+            name: with_probes(hostvars[name]) for name in targets if targets[name].waits
+        }
         result.update(
             changed=False, excluded=list(reasons), left_out=list(reasons), reasons=reasons, first=first
         )

@@ -50,6 +50,10 @@ first:
   description: The first host of the platform that answers, also if a limit leaves it out.
   type: str
   returned: success
+ssh_extra_args:
+  description: By host, its C(ansible_ssh_extra_args) with C(ServerAliveInterval), unless it has that option already.
+  type: dict
+  returned: success
 reasons:
   description: Why, by host.
   type: dict

@@ -79,6 +79,8 @@ def validate(internals: ModuleType, notices: list[str], inventory: Any, variable
         raise NoHostAnswers(reach["msg"])
     for host in inventory.get_hosts("platform"):
         variables.set_nonpersistent_facts(host.name, {"platform": platform, "reach": reach})
+    for name, words in reach["ssh_extra_args"].items():
+        variables.set_nonpersistent_facts(name, {"ansible_ssh_extra_args": words})
     inventory.add_group("unreachable")
     for name in reach["reasons"]:
         inventory.add_host(name, group="unreachable")

@@ -58,7 +58,7 @@ RESULTS = {
     "__buckets_tested": {"rc": 0},
     "__promtail_newer": {"rc": 1},
     "__postgres_limits": {"created": True, "max_connections": 100, "problem": ""},
-    "reach": {"excluded": [], "first": ""},
+    "reach": {"excluded": [], "first": "", "ssh_extra_args": {}},
     "sections": {"settled": [], "outdated": {}, "messages": {}},
     "postgres_settled": {"pending_restart": []},
     "__redis_found": {"paths": []},

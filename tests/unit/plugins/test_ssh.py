@@ -88,6 +88,21 @@ def test_hosts_behind_a_jump_host_are_asked_through_it(connected):
     assert "timed out" in reasons["silent"]
 
 
+def test_connections_get_probes_unless_the_user_has_chosen(connected, tmp_path):
+    with (tmp_path / "servers/config").open("a") as config:
+        config.write("Match originalhost 127.0.0.2\n    ServerAliveInterval 7\n")
+    hosts = {
+        "jump": {"ansible_ssh_extra_args": "-o Compression=no"},
+        "by-file": {"ansible_host": "127.0.0.2"},
+        "by-variable": {"ansible_host": "jump", "ansible_ssh_common_args": "-o ServerAliveInterval=8"},
+    }
+    task = {"name": "Show", "ansible.builtin.debug": {"msg": "{{ ansible_ssh_extra_args | default('') }}"}}
+    play = {"hosts": "all", "gather_facts": False, "tasks": [task]}
+    done = connected.playbook("plays/reach.yml", {"platform": {"hosts": hosts}}, play)
+    found = [done.results[name]["Show"]["msg"] for name in hosts]
+    assert found == ["-o Compression=no -o ServerAliveInterval=30", "", ""]
+
+
 def test_the_firewall_never_closes_the_port_of_the_connection(connected):
     rules = 'table inet tandem {\nchain input {\ntcp dport 22 accept comment "SSH"\n}\n}\n'
     task = {"name": "Load", "tandem.platform.firewall": {"rules": rules}}
