@@ -40,6 +40,7 @@ from . import (
     pip,
     programs,
     runtimes,
+    server_code,
     static_files,
     static_sites,
 )
@@ -113,6 +114,7 @@ def make_all(apps: Sequence[App], cache: Cache, sandbox: Sandbox | None = None) 
     if todo:
         _Maker(cache, sandbox).make(todo)
     _each([item for item in inputs if item.app.kind == "image"], partial(_check_image, cache), _service)
+    _each([item for item in inputs if item.app.kind == "site"], partial(_check_site, cache), _service)
     return [_release(item, cache, not known[item.app.service]) for item in inputs]
 
 
@@ -141,6 +143,15 @@ def _check_image(cache: Cache, item: Inputs) -> None:
     images.check(cache.read("releases", f"{item.app.service}-{item.id}")["image"], item.app.image)
 
 
+def _check_site(cache: Cache, item: Inputs) -> None:
+    if item.app.settings.private.get("strict") and (
+        names := server_code.in_archive(cache.static(item.static))
+    ):
+        raise static_sites.SiteError(
+            f"{server_code.PROBLEM.format(names=names)}. Next: {server_code.FIX}; {server_code.DOWNLOADS}"
+        )
+
+
 def common_machine(service: str, hosts: Mapping[str, Sequence[str]]) -> str:
     """Return the machine of all hosts of a service, given by machine; empty if there are none.
 
@@ -156,9 +167,20 @@ def common_machine(service: str, hosts: Mapping[str, Sequence[str]]) -> str:
 
 
 def _notices(item: Inputs, cache: Cache, built: bool) -> Iterator[str]:
+    """Return all that the user must know about a release; `built`: whether it was made now."""
+    yield from (*item.notices, *(item.removals if built else ()))
+    if item.app.kind == "site" and (code := server_code.in_archive(cache.static(item.static))):
+        yield (
+            f"{item.app.service}: {server_code.PROBLEM.format(names=code)}. Next: {server_code.FIX}, and change "
+            "the passwords that they have"
+        )
     if item.app.kind == "image":
         yield from images.notices(item.app.source, item.app.image_build, built)
-        return
+    else:
+        yield from _file_notices(item, cache, built)
+
+
+def _file_notices(item: Inputs, cache: Cache, built: bool) -> Iterator[str]:
     if item.app.kind in ("folder", "site") and item.app.folder == Path(item.app.source):
         folders = {project.folder: project.files for project in item.projects}
         for folder, files in (folders or {item.app.folder: item.files}).items():
@@ -369,7 +391,7 @@ class _Maker:
         if known := self.cache.remembered(key):
             return commit, known
         with tempfile.TemporaryDirectory(prefix="tandem-git-") as place:
-            folder = git.checkout(commit, Path(place, "repository"))
+            folder = git.checkout(commit, Path(place, "repository"), self.sandbox)
             project = read_project(folder, Boundary(Path(place, "repository").resolve(), folder))
             _, wheel = self._build(replace(project, digest=self.sandbox.key(project.digest)))
         return commit, self.cache.remember(key, wheel)

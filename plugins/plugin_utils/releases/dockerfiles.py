@@ -43,6 +43,7 @@ class Dockerfile:
     """What an image is built from: a folder, and the keys of `build` in the catalog.
 
     `dockerfile`: relative to the folder. `secrets`: by id the `file` or the `environment` variable with the value.
+    `left_out`: files and folders that the build does not get, whatever the patterns say (private_files.py).
     """
 
     folder: Path
@@ -50,6 +51,7 @@ class Dockerfile:
     target: str = ""
     args: Mapping[str, str] = field(default_factory=dict)
     secrets: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    left_out: frozenset[str] = frozenset()
 
     @property
     def path(self) -> Path:
@@ -97,15 +99,40 @@ def context(dockerfile: Dockerfile) -> Iterator[str]:
         links = [name for name in folders if (Path(place) / name).is_symlink()]
         for name in (*files, *links):
             path = (above / name).as_posix()
-            if folder / path in always or not is_ignored(path, rules):
+            if folder / path in always or not (path in dockerfile.left_out or is_ignored(path, rules)):
                 yield path
         folders[:] = [
             name
             for name in folders
             if name != HISTORY
             and name not in links
+            and (above / name).as_posix() not in dockerfile.left_out
             and (has_exceptions or not is_ignored((above / name).as_posix(), rules))
         ]
+
+
+def copy_context(dockerfile: Dockerfile, destination: Path) -> None:
+    """Copy what the build can read, with the history and empty folders. Raises `OSError`.
+
+    Patterns would not be enough: buildah's `RUN --mount` shows files that they exclude.
+    """
+    rules, files = list(ignore_rules(read_text(dockerfile.ignore_file))), set(context(dockerfile))
+    needed = files | {above.as_posix() for name in files for above in Path(name).parents}
+
+    def skipped(place: str, names: list[str]) -> Iterator[str]:
+        for path in (Path(place, name) for name in names):
+            inner = path.relative_to(dockerfile.folder)
+            name = inner.as_posix()
+            is_unlisted = HISTORY in inner.parts or (path.is_dir() and not path.is_symlink())
+            is_wanted = name in needed or (
+                is_unlisted and name not in dockerfile.left_out and not is_ignored(name, rules)
+            )
+            if not is_wanted or path.is_socket():
+                yield path.name
+
+    shutil.copytree(
+        dockerfile.folder, destination, symlinks=True, ignore=lambda *found: list(skipped(*found))
+    )
 
 
 def ignore_rules(text: str) -> Iterator[tuple[bool, re.Pattern[str]]]:

@@ -14,11 +14,11 @@ from pathlib import Path
 
 from ..secrets import recovery_keys
 from . import children
-from .dockerfiles import Dockerfile, DockerfileError
-from .texts import ENCRYPTED, decoded, read_text
+from .dockerfiles import Dockerfile, DockerfileError, copy_context
+from .texts import ENCRYPTED, decoded, listed, read_text
 
 ANSWER_SECONDS = 20
-SHOWN_LINES = 15
+SHOWN_LINES = 60  # Docker's own summary follows the output of the step
 SHORTEST_HIDDEN = 6  # of the words in a secret; shorter ones, such as `true`, would damage the output
 # buildah reads the first that exists.
 REGISTRIES = ("~/.config/containers/registries.conf", "/etc/containers/registries.conf")
@@ -28,6 +28,7 @@ SEARCH = 'unqualified-search-registries = ["docker.io"]\n'
 LINK = re.compile(r"(?im)^([ \t]*(?:copy|add)[ \t]+(?:--\S+[ \t]+)*?)--link(?:=\S+)?[ \t]+")
 # As BuildKit says that it can't get a base image.
 NO_BASE = re.compile(r"failed to (resolve source metadata|authorize)|pull access denied")
+EMULATOR = "if the hosts have another processor, install an emulator (apt-get install qemu-user-binfmt)"
 
 
 def build(dockerfile: Dockerfile, architecture: str, archive: Path) -> None:
@@ -103,7 +104,15 @@ class _Build:
         self, dockerfile: Dockerfile, architecture: str, secrets: Mapping[str, bytes], place: Path
     ) -> None:
         self.dockerfile, self.secrets, self.place = dockerfile, secrets, place
-        self.options = ["build", "--quiet", "--platform", f"linux/{architecture}"]
+        self.context = place / "context" if dockerfile.left_out else dockerfile.folder
+        if dockerfile.left_out:
+            try:
+                copy_context(dockerfile, self.context)
+            except OSError as error:
+                raise DockerfileError(
+                    f"{dockerfile.folder} can't be copied: {error}. Next: exclude the file in .dockerignore"
+                ) from None
+        self.options = ["build", f"--iidfile={place / 'id'}", "--platform", f"linux/{architecture}"]
         self.options += [f"--target={dockerfile.target}"] if dockerfile.target else []
         self.options += [f"--build-arg={name}={value}" for name, value in dockerfile.args.items()]
         for name, value in secrets.items():
@@ -111,9 +120,10 @@ class _Build:
 
     def docker(self, archive: Path) -> None:
         """Build with Docker. Raises `DockerfileError`."""
-        source = [f"--file={self.dockerfile.path}", str(self.dockerfile.folder)]
-        number = self._run(["docker", *self.options, *source])
-        self._run(["docker", "save", "--output", str(archive), number])
+        source = [f"--file={self.dockerfile.path}", str(self.context)]
+        # With --quiet, BuildKit would not show the output of a step that has failed.
+        self._run(["docker", *self.options, "--progress=plain", *source])
+        self._run(["docker", "save", "--output", str(archive), self._built()])
 
     def buildah(self, archive: Path) -> None:
         """Build with buildah, as Docker would. Raises `DockerfileError`."""
@@ -125,26 +135,29 @@ class _Build:
         }
         files = [f"--{option}={self._file(option, text.encode())}" for option, text in texts.items()]
         # OCI's format has no SHELL.
-        number = self._run(
-            ["buildah", *self.options, *files, "--format=docker", "--layers", str(self.dockerfile.folder)]
-        )
-        self._run(["buildah", "push", "--quiet", number, f"oci-archive:{archive}"])
+        self._run(["buildah", *self.options, *files, "--format=docker", "--layers", str(self.context)])
+        self._run(["buildah", "push", "--quiet", self._built(), f"oci-archive:{archive}"])
+
+    def _built(self) -> str:
+        return read_text(self.place / "id").strip()
 
     def _file(self, name: str, content: bytes) -> Path:
         path = self.place / name
         path.write_bytes(content)
         return path
 
-    def _run(self, command: Sequence[str]) -> str:
-        """Run a command and return the last line of its output."""
-        done = children.run(command, capture_output=True, text=True, errors="replace")
+    def _run(self, command: Sequence[str]) -> None:
+        done = children.run(
+            command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace"
+        )
         if done.returncode:
-            said = "\n".join(self._hidden(done.stderr or done.stdout).strip().splitlines()[-SHOWN_LINES:])
+            said = "\n".join(self._hidden(done.stdout).strip().splitlines()[-SHOWN_LINES:])
+            if names := listed(sorted(self.dockerfile.left_out)):
+                said += f"\nThe build is without these secrets, dumps and files of the platform: {names}"
+            how = EMULATOR if "exec format error" in said else "correct the cause"
             raise DockerfileError(
-                f"{self.dockerfile.path}: {command[0]} {command[1]} failed:\n{said}\n"
-                "Next: correct the cause, and run again"
+                f"{self.dockerfile.path}: {command[0]} {command[1]} failed:\n{said}\nNext: {how}, and run again"
             )
-        return str(done.stdout).strip().rpartition("\n")[2]
 
     def _hidden(self, output: str) -> str:
         """Return output without the secrets, and without their longer words, such as a token in a file of settings."""

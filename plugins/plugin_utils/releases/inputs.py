@@ -12,19 +12,20 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-from . import image_locks, images, own_packages, runtimes
+from . import dockerfiles, image_locks, images, own_packages, runtimes
 from .boundary import Boundary
 from .cache import Cache, default_folder
 from .layout import is_node_project
 from .lock import Lock, local_folders, parse_lock
 from .locking import MAKE_LOCK, lock_command, lock_file, pinned
 from .node_projects import NodeProject
+from .private_files import Filter, Private
 from .runtimes import Runtime
 from .sandbox import Sandbox
 from .settings import Build, Command, Settings
 from .sources import Project, SourceError, hashed, read_node, read_site, with_local
 from .target import Target
-from .texts import ENCRYPTED, decoded
+from .texts import ENCRYPTED, decoded, read_text
 from .wheel import Wheel, identify
 
 # Part of every id: raise it when the same inputs shall give another release.
@@ -77,6 +78,8 @@ class Inputs:
     boundary: Boundary | None = None  # of a branch
     node: NodeProject | None = None  # if a host builds it; beside a project in Python, only for the build
     runtimes: tuple[Runtime, ...] = ()  # the first one runs it; none for entries that name no version
+    notices: tuple[str, ...] = ()  # about files of the platform that it has
+    removals: tuple[str, ...] = ()  # and about those that it is without
 
     @property
     def commands(self) -> Sequence[Command]:
@@ -172,8 +175,21 @@ def read_lock(inputs: Inputs, sandbox: Sandbox) -> Lock:
 
 
 def _read(app: App, boundary: Boundary | None) -> Inputs:
+    private = Filter(app.service, app.kind, Private(**app.settings.private))
+    found = _read_source(app, boundary, private)
+    return replace(
+        found, notices=(*dict.fromkeys(private.notices),), removals=(*dict.fromkeys(private.removals),)
+    )
+
+
+def _read_source(app: App, boundary: Boundary | None, private: Filter) -> Inputs:
     path = Path(app.source)
     if app.kind == "image":
+        if path.is_dir():
+            dockerfile = dockerfiles.Dockerfile(path, **app.image_build)
+            private.kept(path, list(dockerfiles.context(dockerfile)), read_text(dockerfile.path))
+            build = {**app.image_build, "left_out": frozenset(private.left_out)}
+            app = replace(app, image={**app.image, "build": build})
         if "lock" in app.image:
             app = replace(app, source=image_locks.locked(app.source, Path(app.image["lock"])))
         return Inputs(app, program=images.digest(app.source, app.image_build))
@@ -186,10 +202,10 @@ def _read(app: App, boundary: Boundary | None) -> Inputs:
         return Inputs(app, program=hashlib.sha256(path.read_bytes()).hexdigest())
     if not path.is_dir():
         raise SourceError(f"folder {path} does not exist")
-    return _read_folder(app, path, boundary)
+    return _read_folder(app, path, boundary, private)
 
 
-def _read_folder(app: App, path: Path, boundary: Boundary | None) -> Inputs:
+def _read_folder(app: App, path: Path, boundary: Boundary | None, private: Filter) -> Inputs:
     settings, names = app.settings, _names(path)
     has_node = bool(settings.node) and "package.json" in names
     is_node = not settings.python and (has_node or is_node_project(names))
@@ -198,13 +214,14 @@ def _read_folder(app: App, path: Path, boundary: Boundary | None) -> Inputs:
         files = read_site(path) if app.kind == "site" else read_node(path)
         if boundary:
             boundary.check_links(path, files)
+        files = private.kept(path, files)
     # Without these keys, a project that npm has locked is built on the controller.
     on_host = has_node or (is_node and (settings.build is not None or "package-lock.json" not in names))
     node = NodeProject.read(path, files) if on_host and app.kind != "site" else None
     if app.kind == "site" or is_node:
         return Inputs(app, program=hashed(path, files), files=tuple(files), node=node)
     lock = _lock_text(path / lock_file(names, reader(path)), app, boundary)
-    projects = with_local(path, local_folders(lock, path), boundary, settings.package)
+    projects = with_local(path, local_folders(lock, path), boundary, settings.package, private)
     return Inputs(app, lock=lock, projects=tuple(projects), node=node)
 
 

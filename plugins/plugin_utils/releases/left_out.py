@@ -10,8 +10,8 @@ from collections.abc import Iterable
 from pathlib import Path, PurePosixPath
 
 from .layout import INCLUDED, TOOLS
+from .texts import listed
 
-SHOWN = 5
 NOTICE = (
     "{folder}: its build settings leave out {names}. Next: add `[tool.tandem]` with `package = false` to {file}, "
     "and the release has the whole folder; `package = true` confirms that they are not needed"
@@ -43,7 +43,4 @@ def left_out(folder: Path, names: Iterable[str], wheel: Path) -> list[str]:
 
 def notice(folder: Path, names: Iterable[str]) -> str:
     """Return what a user should know about files that are left out."""
-    listed = list(names)
-    more = [f"{len(listed) - SHOWN} more"] if len(listed) > SHOWN else []
-    text = ", ".join([*listed[:SHOWN], *more])
-    return NOTICE.format(folder=folder, names=text, file=folder / "pyproject.toml")
+    return NOTICE.format(folder=folder, names=listed(list(names)), file=folder / "pyproject.toml")

@@ -30,7 +30,7 @@ class Settings:
 
     `files`: paths on the controller by those in the app. `folders`: where volumes and empty folders are mounted;
     relative ones are in the app. `programs`: the first words of all commands. `variables`: of the build commands.
-    `user`: who builds on a host. `locks`: the folder with the locks of runtimes.
+    `user`: who builds on a host. `locks`: the folder with the locks of runtimes. `private`: the keys of `Private`.
     """
 
     python: str = ""
@@ -45,6 +45,7 @@ class Settings:
     variables: Mapping[str, str] = field(default_factory=dict)
     user: str = "svc-build"
     locks: str = ""
+    private: Mapping[str, Any] = field(default_factory=dict)
 
     @property
     def mount_points(self) -> list[str]:

@@ -28,6 +28,7 @@ from .files import (
 )
 from .layout import is_package
 from .locking import LOCK_NAME
+from .private_files import Filter
 from .texts import read_text
 
 # Settings of hatchling with which a package has all files of its folder.
@@ -62,10 +63,12 @@ class Project:
         return self.settings.get("tool", {}).get("tandem", {}).get("package") is True
 
 
-def read_project(folder: Path, boundary: Boundary | None = None, package: bool | None = None) -> Project:
+def read_project(
+    folder: Path, boundary: Boundary | None = None, package: bool | None = None, private: Filter | None = None
+) -> Project:
     """Read a project folder. Raises `SourceError` for an unusable pyproject.toml, and `BoundaryError`.
 
-    `package`: the key of the catalog, which wins over the project's settings.
+    `package`: the key of the catalog, which wins over the project's settings. `private`: selects its files.
     """
     file = folder / "pyproject.toml"
     if boundary:
@@ -89,6 +92,7 @@ def read_project(folder: Path, boundary: Boundary | None = None, package: bool |
         )
     if boundary:
         boundary.check_links(folder, files)
+    files = private.kept(folder, files) if private else files
     total = hashed(folder, files)
     about = settings.get("project") or settings.get("tool", {}).get("poetry", {})
     name = about.get("name")
@@ -136,7 +140,11 @@ def read_site(folder: Path) -> list[str]:
 
 
 def with_local(
-    folder: Path, locked: Iterable[Path] = (), boundary: Boundary | None = None, package: bool | None = None
+    folder: Path,
+    locked: Iterable[Path] = (),
+    boundary: Boundary | None = None,
+    package: bool | None = None,
+    private: Filter | None = None,
 ) -> list[Project]:
     """Return a project, the projects that it names as local, and theirs, each once; itself first.
 
@@ -147,7 +155,7 @@ def with_local(
     while todo:
         current = todo.pop(0)
         if current not in found:
-            found[current] = read_project(current, boundary, None if found else package)
+            found[current] = read_project(current, boundary, None if found else package, private)
             todo += [path.resolve() for path in found[current].local]
     return list(found.values())
 

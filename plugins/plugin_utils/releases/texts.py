@@ -6,15 +6,22 @@ from __future__ import annotations
 
 import codecs
 import os
+from collections.abc import Sequence
 from pathlib import Path
 
 ENCRYPTED = b"$ANSIBLE_VAULT"
+SHOWN = 5
 
 
 def decoded(content: bytes) -> str:
     """Return a text without its byte order mark; PowerShell writes UTF-16."""
     is_utf16 = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
     return content.decode("utf-16" if is_utf16 else "utf-8-sig", errors="replace")
+
+
+def listed(names: Sequence[str]) -> str:
+    """Return the first names as a text, and how many more there are."""
+    return ", ".join([*names[:SHOWN], *([f"{len(names) - SHOWN} more"] if len(names) > SHOWN else [])])
 
 
 def read_text(path: Path) -> str:

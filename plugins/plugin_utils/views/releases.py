@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import posixpath
 import re
 from typing import Any
 
@@ -16,6 +17,7 @@ from ..model.catalog.service_names import (
     build_user,
     derived_names,
     own_environment,
+    owner_role,
     replaceable_names,
 )
 from ..model.platform.settings import Platform
@@ -50,6 +52,35 @@ def release_settings(name: str, catalog: Catalog, platform: Platform) -> dict[st
     }
     chosen = {} if service.package is None else {"package": service.package}
     return {key: value for key, value in settings.items() if value} | chosen
+
+
+def private_files(name: str, catalog: Catalog, platform: Platform) -> dict[str, Any]:
+    """Return the files of the platform, which a service's release must not have (releases/private_files.py)."""
+    entries, own = catalog.services.values(), catalog.processes(name).values()
+    databases = [entry.database for entry in entries if entry.database]
+    builds = [entry.build for entry in entries if entry.build]
+    secrets = [
+        one["file"] for build in builds for one in build.model_dump()["secrets"].values() if one.get("file")
+    ]
+    paths = {
+        "files": [*(path for entry in entries for path in entry.env_file), *secrets],
+        "init": [path for database in databases for path in database.init],
+        "moved": [posixpath.basename(mount.source) for entry in entries for mount in mounts(entry)],
+    }
+    lines = [words for entry in own for _, words in commands(entry)]
+    lines += [words for entry in own if entry.build for words in entry.build.commands or ()]
+    lines += [[*(entry.entrypoint or ()), *entry.environment.values()] for entry in own]
+    return {
+        "strict": catalog.services[name].strict_files,
+        "folder": platform.project_dir,
+        "store": platform.secrets_dir,
+        **{
+            key: sorted({absolute(platform.project_dir, path) for path in found})
+            for key, found in paths.items()
+        },
+        "owners": sorted({owner_role(database.name or "") for database in databases}),
+        "words": sorted({word for words in lines for word in words if "." in word}),
+    }
 
 
 def _variables(name: str, service: Service, catalog: Catalog, platform: Platform) -> dict[str, Any]:

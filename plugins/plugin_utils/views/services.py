@@ -12,8 +12,8 @@ from ..model.catalog.service import PYTHON, source_kind
 from ..model.names import example
 from ..model.platform.settings import Platform
 from ..model.project_files import absolute
-from ..model.rules.image_rules import image_app
-from .releases import release_settings
+from ..model.rules.image_rules import image_app, is_path
+from .releases import private_files, release_settings
 
 
 def apps_view(catalog: Catalog, platform: Platform) -> list[dict[str, Any]]:
@@ -23,12 +23,14 @@ def apps_view(catalog: Catalog, platform: Platform) -> list[dict[str, Any]]:
         if service.part_of:
             continue
         if service.image is not None:
-            apps.append({"service": name, "python": PYTHON, **image_app(service, platform.project_dir)})
-            continue
-        kind = "site" if service.static else source_kind(service.app)
-        source = absolute(platform.project_dir, service.app)
-        app = {"service": name, "source_kind": kind, "source": source, "python": service.python or PYTHON}
-        apps.append(app if service.static else app | {"settings": release_settings(name, catalog, platform)})
+            app = image_app(service, platform.project_dir)
+        else:
+            kind = "site" if service.static else source_kind(service.app)
+            app = {"source_kind": kind, "source": absolute(platform.project_dir, service.app)}
+            app["settings"] = {} if service.static else release_settings(name, catalog, platform)
+        if service.image is None or is_path(service.image):
+            app["settings"] = {**app.get("settings", {}), "private": private_files(name, catalog, platform)}
+        apps.append({"service": name, "python": service.python or PYTHON, **app})
     return apps
 
 

@@ -96,6 +96,8 @@ def new_entry(
         keys = {application.source: path, "hosts": "app", **address} | keys
     else:
         keys["connects"] = ["internet"]  # such as a bot that polls
+    if application.path.is_dir():
+        keys["strict_files"] = True
     shared = [entry for entry in services.values() if not hostname and "hostnames" not in entry]
     for key in ("static_files", "uploads"):
         if any(entry.get(key, {}).keys() & keys.get(key, {}).keys() for entry in shared):

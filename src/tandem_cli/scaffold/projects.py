@@ -9,6 +9,12 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.tandem.platform.plugins.plugin_utils.releases import (
+    files,
+    server_code,
+    sources,
+    texts,
+)
 from ansible_collections.tandem.platform.plugins.plugin_utils.releases.layout import is_python_project
 
 from tandem_cli.scaffold.application import Application, NotReady, label
@@ -17,16 +23,30 @@ from tandem_cli.scaffold.node_projects import read_node
 from tandem_cli.scaffold.python_projects import read_folder, read_wheel
 
 PROJECT_FILES = ("package.json", "go.mod")
+COPIED = ("public/", "static/")  # bundlers publish these folders as they are
 COMPILED, SCRIPT = b"\x7fELF", b"#!"
 
 
 def read_application(path: Path, groups: Sequence[str] | None = None) -> Application:
     """Return the application in a folder or file. `groups`: of dependencies, for a new lock. Raises `NotReady`."""
     found = read_project(path, groups)
+    if "static" in found.keys:
+        refuse_server_code(found.path)
     if found.source == "app" and (path / DOCKERFILE).is_file():
         offer = "its Dockerfile is not used: add what it installs to `packages`, or write `image` instead of `app`"
         return replace(found, open=[*found.open, offer])
     return found
+
+
+def refuse_server_code(site: Path) -> None:
+    """Raise `NotReady` if a static site would publish code for a server. Deployments also check what it builds."""
+    is_built = bool(files.build_script(texts.read_text(site / "package.json")))
+    names = [name for name in sources.read_site(site) if not is_built or name.startswith(COPIED)]
+    if found := server_code.in_folder(site, names):
+        problem = server_code.PROBLEM.format(names=found)
+        raise NotReady(
+            f"{server_code.FIX[0].upper()}{server_code.FIX[1:]}: {problem}", f"Or, {server_code.DOWNLOADS}"
+        )
 
 
 def read_project(path: Path, groups: Sequence[str] | None) -> Application:
@@ -42,13 +62,18 @@ def read_project(path: Path, groups: Sequence[str] | None) -> Application:
     if is_python(path):
         return read_folder(path, groups)
     for name, read in (("package.json", read_node), ("go.mod", read_go), ("index.html", read_site)):
-        if (path / name).exists():
+        if (path / name).exists() and not (read is read_site and needs_image(path)):
             return read(path)
     if (path / DOCKERFILE).is_file():
         return read_image(path)
     if any(path.glob("*.py")):
         raise NotReady(f"Write the packages that it needs into {path}/requirements.txt")
     raise no_project(path)
+
+
+def needs_image(folder: Path) -> bool:
+    """Return whether a folder with pages also has server code, and a Dockerfile to run it."""
+    return (folder / DOCKERFILE).is_file() and bool(server_code.in_folder(folder, sources.read_site(folder)))
 
 
 def no_project(path: Path) -> NotReady:

@@ -44,6 +44,27 @@ def validated(folder):
     return done
 
 
+def test_a_site_with_server_code_is_refused(shop, tmp_path):
+    site = tmp_path / "site"
+    site.mkdir()
+    (site / "index.html").write_text("")
+    (site / "submit.php").write_text("<?php")
+    done = shop(*ANSWERS, f"--app={site}")
+    assert done.exit_code and "submit.php (PHP)" in done.output and not (tmp_path / "shop").exists()
+    (site / "submit.php").rename(tmp_path / "submit.php")
+    assert shop(*ANSWERS, f"--app={site}").exit_code == 0
+    assert services(tmp_path / "shop")["site"] == {
+        "app": "../site",
+        "static": True,
+        "routes": ["/"],
+        "strict_files": True,
+    }
+    (tmp_path / "submit.php").rename(site / "submit.php")
+    (site / "Dockerfile").write_text("FROM php:8-apache\nEXPOSE 80\n")
+    assert shop(f"--app={site}").exit_code == 0
+    assert services(tmp_path / "shop")["site-2"].items() >= {("image", "../site"), ("strict_files", True)}
+
+
 def test_it_asks_three_questions(run, tmp_path):
     answers = ["shop.example.org", "192.0.2.1 192.0.2.1", "192.0.2.1 192.0.2.2 192.0.2.3", ""]
     result = CliRunner().invoke(

@@ -32,6 +32,19 @@ def test_only_edges_have_it(site):
     assert found["smoke_requests"][-1]["name"] == "docs.example.org"
 
 
+def test_its_release_knows_the_files_of_all_services(site):
+    site.files |= {f"{PROJECT}/prod.env": "A=1", f"{PROJECT}/users.sql": "SELECT 1;"}
+    site.services["users"] |= {"env_file": "prod.env", "volumes": ["/srv/users/uploads:/srv/uploads"]}
+    site.services["users"]["database"] = {"init": ["users.sql"], "migrate": ["psql", "-f", "schema.sql"]}
+    site.services["docs"]["strict_files"] = True
+    found = {app["service"]: app["settings"]["private"] for app in site.platform_views["apps"]}
+    assert found["docs"]["strict"] and not found["users"]["strict"]
+    assert found["docs"]["folder"] == PROJECT and found["docs"]["store"] == site.platform_views["secrets_dir"]
+    for key, name in (("files", "prod.env"), ("init", "users.sql"), ("moved", "uploads")):
+        assert f"{PROJECT}/{name}" in found["docs"][key]
+    assert "users_owner" in found["docs"]["owners"] and "schema.sql" in found["users"]["words"]
+
+
 def test_locations(site):
     site.services["docs"]["redirect_from"] = ["www.example.org"]
     site.services["users"] |= {"hostnames": ["docs.example.org"], "routes": ["/api"]}

@@ -135,6 +135,21 @@ def test_changed_code_is_built_whichever_file_excludes_others(folder, tmp_path, 
     assert "app/log/development.log" not in files
 
 
+def test_no_step_reads_the_secret_store_or_a_dump(folder, tmp_path, storage):
+    store, cache = folder / "shop/inventory/.secrets", Cache(tmp_path / "cache")
+    store.mkdir(parents=True)
+    (store / "password").write_text("dummy")
+    (store.parent / "group_vars").mkdir()
+    (folder / "web [1].dump").write_text("PGDMP")
+    (folder / "link").symlink_to("app.rb")
+    (folder / ".dockerignore").write_text("tmp\n!tmp/keep\n!shop/inventory/.secrets\n")
+    (folder / "Dockerfile").write_text("FROM scratch\nCOPY shop/inventory/group_vars /empty\nCOPY . /\n")
+    assert set(layer(folder, cache)[1]) == set(NAMES) - {"tmp/x"}
+    (folder / "Dockerfile").write_text("FROM scratch\nCOPY shop/inventory/.secrets/password /\n")
+    with pytest.raises(ReleaseError, match=r"is without these .*: shop/inventory/.secrets, web \[1\].dump"):
+        layer(folder, cache)
+
+
 def test_the_dockerfile_is_built_also_beside_a_containerfile(folder, tmp_path, storage):
     (folder / "Containerfile").write_text('FROM scratch\nCOPY x1 /other\nCMD ["/other"]\n')
     assert "app/app.rb" in layer(folder, Cache(tmp_path / "cache"))[1]
@@ -253,6 +268,25 @@ def docker(tmp_path, monkeypatch):
 
 def test_docker_builds_where_it_runs(folder, tmp_path, storage, docker):
     with pytest.raises(ReleaseError, match="docker build failed:\na step has failed"):
+        layer(folder, Cache(tmp_path / "cache"))
+
+
+def test_the_output_of_a_failed_step_is_shown(folder, tmp_path, storage, docker):
+    """Like BuildKit, this Docker shows steps only with plain progress, and then a long summary."""
+    steps = 'case "$*" in *--quiet*) ;; *--progress=plain*) echo "exec format error" >&2;; esac'
+    (tmp_path / "bin/docker").write_text(
+        f'#!/bin/sh\ntest "$1" = build || exit 0\n{steps}\nseq 30 >&2\nexit 1\n'
+    )
+    with pytest.raises(ReleaseError, match=r"(?s)exec format error\n1\n.*binfmt"):
+        layer(folder, Cache(tmp_path / "cache"))
+
+
+def test_docker_saves_the_image_that_it_has_built(folder, tmp_path, storage, docker):
+    build = 'for word; do case $word in --iidfile=*) printf sha256:12 >"${word#*=}";; esac; done'
+    (tmp_path / "bin/docker").write_text(
+        f'#!/bin/sh\n{build}\ntest "$1" != save || {{ echo "$4"; exit 1; }}\n'
+    )
+    with pytest.raises(ReleaseError, match="docker save failed:\nsha256:12\n"):
         layer(folder, Cache(tmp_path / "cache"))
 
 

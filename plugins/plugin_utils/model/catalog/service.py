@@ -243,10 +243,8 @@ class Service(Strict):
             not_with_image="remove one of them: an image has the whole app",
         ),
         Field(
-            description="What is installed: the folder of a Python project with locked packages, a wheel, or "
-            "`name==version` ([what an app needs](../how-to/your-app.md#what-an-app-needs)). Or a program in another "
-            "language: a project for Node.js, an archive, or a single file; see [Any "
-            "program](../how-to/programs.md#any-program).",
+            description="The folder of a [Python project](../how-to/your-app.md) with locked packages, a wheel, "
+            "`name==version`, a project for Node.js, or a [program](../how-to/programs.md) as an archive or a file.",
             examples=["app: apps/users"],
             json_schema_extra={"x-default": "required, except for parts and with `image`"},
         ),
@@ -315,6 +313,14 @@ class Service(Strict):
             "variables.",
         ),
     ]
+    strict_files: Annotated[
+        bool,
+        Key(parts="own", copies="kept", affects="process", needs="release", static_sites=True),
+        Field(
+            description="`true`: [leave out](../how-to/your-app.md#files-that-are-left-out) the platform's files, and "
+            "refuse a site with server code. `false`: a notice."
+        ),
+    ] = False
     build: Annotated[
         Build | None,
         BeforeValidator(not_of_compose),
@@ -328,7 +334,7 @@ class Service(Strict):
         str,
         Key(parts="inherited", copies="kept", affects="platform"),
         Field(
-            description="An inventory group, whose hosts are all in group `app`. Not for static sites.",
+            description="An inventory group, whose hosts are all in group `app`.",
             examples=["hosts: app"],
             json_schema_extra={"x-default": "required, except for parts and static sites"},
         ),
@@ -436,7 +442,7 @@ class Service(Strict):
         ProjectPath | None,
         Key(parts="inherited", copies="kept", affects="process"),
         Field(
-            description="Instead of `app`: a container image of your application, with a tag or a digest, as in "
+            description="Instead of `app`: an image with a tag or a digest, as in "
             "`registry.example.org/shop:1.4`; an archive of `docker save`; or a folder with a `Dockerfile` "
             "([images](../how-to/images.md))."
         ),
