@@ -12,7 +12,6 @@ import hashlib
 import json
 import os
 import re
-import signal
 import subprocess
 import tarfile
 import tempfile
@@ -38,6 +37,41 @@ CONTENTS = {"docker-archive": "manifest.json", "oci-archive": "index.json"}
 REPEATED = re.compile(r"^(initializing source|Error parsing image name) \S+: ")
 PLAIN_FOLDER = re.compile(r"/[^\s%\\\"']*")
 SIGNAL = re.compile(r"SIG[A-Z][A-Z0-9]*(\+\d+)?")
+# By their numbers on Linux, from 1; the controller can have others.
+SIGNALS = (
+    *(
+        "HUP",
+        "INT",
+        "QUIT",
+        "ILL",
+        "TRAP",
+        "ABRT",
+        "BUS",
+        "FPE",
+        "KILL",
+        "USR1",
+        "SEGV",
+        "USR2",
+        "PIPE",
+        "ALRM",
+    ),
+    *(
+        "TERM",
+        "STKFLT",
+        "CHLD",
+        "CONT",
+        "STOP",
+        "TSTP",
+        "TTIN",
+        "TTOU",
+        "URG",
+        "XCPU",
+        "XFSZ",
+        "VTALRM",
+        "PROF",
+    ),
+    *("WINCH", "IO", "PWR", "SYS"),
+)
 UNUSED_SECONDS = 30 * 24 * 3600
 LONGEST_CONTENTS = 1024**2
 LOWEST_PORT = 1024
@@ -123,9 +157,20 @@ def fetch(source: str, cache: Cache, machine: str, folder: Path) -> None:
         else f"docker://{untagged(name)}{DIGEST}{value}"
     )
     target = f"oci:{folder}:1"
-    done = _skopeo(*options, "copy", "--quiet", "--dest-shared-blob-dir", str(blobs), origin, target)
+    _forget_zstd(blobs)
+    # Hosts unpack only gzip.
+    copy = ["copy", "--quiet", "--dest-compress-format", "gzip", "--dest-shared-blob-dir", str(blobs)]
+    done = _skopeo(*options, *copy, origin, target)
     if done.returncode:
         raise ImageError(_problem(source, done.stderr))
+
+
+def _forget_zstd(blobs: Path) -> None:
+    """Remove layers with zstd from the cache: skopeo would use them, and not convert them."""
+    for path in blobs.glob("sha256/*"):
+        with suppress(FileNotFoundError), path.open("rb") as file:  # another run can remove it
+            if file.read(len(layers.ZSTD)) == layers.ZSTD:
+                path.unlink()
 
 
 def _contents(path: Path) -> tuple[str, bytes]:
@@ -252,8 +297,8 @@ def _seconds(created: str) -> int:
 
 def _signal(name: str) -> str:
     """Return a signal as systemd writes it; images can have its number."""
-    names = {str(item.value): item.name for item in signal.Signals}
-    return names.get(name) or f"SIG{name.removeprefix('SIG')}"
+    names = {str(number): one for number, one in enumerate(SIGNALS, start=1)} | {"34": "RTMIN", "64": "RTMAX"}
+    return f"SIG{names.get(name, name).removeprefix('SIG')}"
 
 
 def _keep(blob: Path, cache: Cache) -> Wheel:

@@ -3,6 +3,7 @@
 import json
 import os
 import shutil
+import signal
 import subprocess
 import tarfile
 from pathlib import Path
@@ -91,6 +92,33 @@ def test_unused_layers_leave_the_controller(world):
     world.make(layer({"a": "1"}))
     assert len(list(world.cache.folder.glob("wheels/*/layer"))) == 1
     assert world.make(BASE, service="old").built
+
+
+def test_layers_with_zstd_are_converted(world, tmp_path):
+    """Also those that an earlier version has left in the cache."""
+    world.make(BASE)
+    archive, blobs = tmp_path / "zstd.tar", tmp_path / "other/blobs"
+    copy = ["skopeo", "copy", "--quiet"]
+    subprocess.run(
+        [*copy, "--dest-compress-format=zstd", f"oci:{tmp_path}/image", f"oci-archive:{archive}"], check=True
+    )
+    blobs.mkdir(parents=True)
+    subprocess.run(
+        [*copy, f"--dest-shared-blob-dir={blobs}", f"oci-archive:{archive}", f"oci:{tmp_path}/copy"],
+        check=True,
+    )
+    assert any(path.read_bytes().startswith(b"\x28\xb5\x2f\xfd") for path in blobs.glob("sha256/*"))
+    world.cache = Cache(blobs.parent)
+    (folder,) = world.install(*make_all([App("shop", "image", str(archive))], world.cache))
+    assert (folder / "root/bin/sh").read_text() == "shell"
+
+
+def test_the_numbers_of_signals_are_those_of_linux(monkeypatch):
+    of_linux = {str(one.value): one.name for one in signal.Signals}
+    monkeypatch.setattr(signal, "Signals", ())
+    assert {
+        number: images.settings({"config": {"StopSignal": number}})["stop_signal"] for number in of_linux
+    } == of_linux
 
 
 OUTPUT = member("var/log/nginx/error.log", tarfile.SYMTYPE, linkname="/dev/stderr")
@@ -256,7 +284,7 @@ def test_words_and_variables_of_an_image_stay_what_they_are():
 
 def test_commands_are_found_in_the_image():
     own = "\n".join(unit("command.unit.j2"))
-    assert f'ExecStart={START} ./bin/rails "console"' in command.unit_text(
+    assert f"ExecStart={START} ./bin/rails console" in command.unit_text(
         "shop", own, ["./bin/rails", "console"], None, 60
     )
     words = command.terminal_words(own, ["./bin/rails", "console"])
