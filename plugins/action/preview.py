@@ -25,7 +25,8 @@ from ..plugin_utils.releases.boundary import Boundary, BoundaryError
 from ..plugin_utils.releases.branches import BranchError, folder_of
 from ..plugin_utils.releases.deployer import deployer
 from ..plugin_utils.releases.inputs import App
-from ..plugin_utils.releases.sandbox import Sandbox
+from ..plugin_utils.releases.sandbox import Sandbox, SandboxError
+from ..plugin_utils.secrets import recovery_keys
 from ..plugin_utils.secrets.private_files import files_of
 
 
@@ -43,6 +44,7 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Return the new records; nothing is changed on a host."""
+        recovery_keys.withdraw()
         variables = task_vars or {}
         result: dict[str, Any] = super().run(tmp, variables)
         _, arguments = self.validate_argument_spec(
@@ -74,17 +76,20 @@ class ActionModule(ActionBase):
             expires = int(now + arguments["days"] * previews.DAY) if arguments["step"] == "add" else None
             known, preview = changed(known, platform["services"], service, branch, expires, deployer())
             if expires:
-                folder = self._folder(platform, preview, arguments["app"])
-                if not arguments["trusted"]:
-                    self._check(platform, preview, folder, arguments["reads"])
+                sandbox = Sandbox.find(platform["secrets_dir"], arguments["reads"], not arguments["trusted"])
+                folder = self._folder(platform, preview, arguments["app"], sandbox)
+                if sandbox.branch:
+                    self._check(platform, preview, folder, sandbox)
                 result["apps"] = {preview.name: str(folder.resolve())}
-        except (previews.NoPreview, BranchError, BoundaryError, build.ReleaseError) as error:
+        except (previews.NoPreview, BranchError, BoundaryError, SandboxError, build.ReleaseError) as error:
             raise AnsibleActionFail(f"{previews.as_text(branch)}: {error}. Nothing was changed") from None
         result["names"] = [preview.name]
         result["records"] = previews.records(known.values(), now)
         return result
 
-    def _folder(self, platform: dict[str, Any], preview: previews.Preview, given: str | None) -> Path:
+    def _folder(
+        self, platform: dict[str, Any], preview: previews.Preview, given: str | None, sandbox: Sandbox
+    ) -> Path:
         """Return the folder with the code. Ansible removes its own folder, which has worktrees, at the end."""
         if given:
             return Path(given).absolute()
@@ -92,13 +97,12 @@ class ActionModule(ActionBase):
         if app["source_kind"] not in ("folder", "site"):
             raise BranchError(f"{preview.service} is no folder, but {app['source']}. Next: use --app")
         place = Path(tempfile.mkdtemp(prefix="preview-", dir=constants.DEFAULT_LOCAL_TMP))
-        return folder_of(Path(app["source"]), preview.branch, place / "tree")
+        return folder_of(Path(app["source"]), preview.branch, place / "tree", sandbox)
 
     def _check(
-        self, platform: dict[str, Any], preview: previews.Preview, folder: Path, reads: list[str] | None
+        self, platform: dict[str, Any], preview: previews.Preview, folder: Path, sandbox: Sandbox
     ) -> None:
         """Refuse code that leaves its repository, before anything else reads it."""
-        sandbox = Sandbox.find(platform["secrets_dir"], reads, branch=True)
         Boundary.of(folder, sandbox.hidden)
         if folder.is_dir():
             kind = "site" if app_of(platform, preview)["source_kind"] == "site" else "folder"

@@ -116,7 +116,9 @@ class Registry(ThreadingHTTPServer):
             "version": "1.0.0",
             "dist": {"tarball": f"http:{self.address}{name}/-/a.tgz"},
         }
-        return json.dumps({"name": name, "versions": {"1.0.0": version}}).encode()
+        return json.dumps(
+            {"name": name, "dist-tags": {"latest": "1.0.0"}, "versions": {"1.0.0": version}}
+        ).encode()
 
 
 class Handler(BaseHTTPRequestHandler):

@@ -27,7 +27,6 @@ HARMLESS = re.compile(
 # With them, pip takes source code, and runs it. Releases have only wheels.
 FORMATS = re.compile(r"--(no|only)-binary[= ][\w:,.-]+")
 BY_NAME = re.compile(r"[\w.,\[\]<>=!~*+-]+")
-REPOSITORIES = ("https", "http", "ssh", "git")
 TRUSTED = "For your own code: tandem preview --trusted"
 
 
@@ -93,7 +92,7 @@ class Boundary:
         refused = [
             *(line for line in options if not self._allows_option(line)),
             *(pin.requirement for pin in lock.pins if not self._allows_pin(pin)),
-            *(commit.url for commit in lock.commits if urlsplit(commit.url).scheme not in REPOSITORIES),
+            *(commit.url for commit in lock.commits if urlsplit(commit.url).scheme not in git.REPOSITORIES),
         ]
         if refused:
             raise BoundaryError(

@@ -11,8 +11,8 @@ import tempfile
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
-from .git import VERSION_VARIABLES
-
+# A build has no repository. These variables tell build backends the version that its tags would give.
+VERSION_VARIABLES = ("SETUPTOOLS_SCM_PRETEND_VERSION", "PDM_BUILD_SCM_VERSION", "PBR_VERSION")
 # And those that begin with LC_.
 BASIC = {
     *("PATH", "HOME", "USER", "LOGNAME", "SHELL", "TERM", "TZ", "LANG", "LANGUAGE", "CI"),
@@ -24,10 +24,14 @@ AUTHORITIES = {
     *("SSL_CERT_FILE", "SSL_CERT_DIR", "NODE_EXTRA_CA_CERTS"),
     *("REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE", "GIT_SSL_CAINFO"),
 }
-# Where pip finds the user's settings; and those that begin with PIP_.
-PIP = {"NETRC", "XDG_CONFIG_HOME", "XDG_CONFIG_DIRS", "XDG_CACHE_HOME", "TMPDIR"}
-NPM_SETTINGS = re.compile(r"(@[\w.-]+:)?registry|(https-)?proxy|noproxy|cafile|strict-ssl")
-LOGIN = re.compile(r"//[^/]*@")
+# The settings that say where packages come from, and how they are installed.
+PIP_SETTINGS = re.compile(
+    r"(extra-)?index-url|find-links|no-index|trusted-host|cert|proxy|(default-)?timeout"
+)
+NPM_SETTINGS = re.compile(
+    r"(@[\w.-]+:)?registry|(https-)?proxy|noproxy|cafile|strict-ssl|legacy-peer-deps|install-(links|strategy)"
+)
+LOGIN = re.compile(r"(?<=//)[^/\s]*@")
 # What programs need of the system. Other files in /etc can have keys.
 SYSTEM = (
     *("usr", "bin", "sbin", "lib*", "nix/store"),
@@ -47,32 +51,31 @@ def variables(environment: Mapping[str, str], reads: Sequence[str]) -> dict[str,
     return {name: value for name, value in environment.items() if name in names or name.startswith("LC_")}
 
 
-def for_pip(environment: Mapping[str, str], reads: Sequence[str]) -> dict[str, str]:
-    """Return the variables with which pip downloads the packages of a branch. Its lock can use only `reads`."""
-    own = [name for name in environment if name.startswith("PIP_") or name.upper() in PROXIES]
-    return variables(environment, [*reads, *own, *AUTHORITIES, *PIP])
-
-
-def for_npm(environment: Mapping[str, str], reads: Sequence[str]) -> dict[str, str]:
-    """Return the variables with which npm downloads the packages of a branch, whose `.npmrc` can use them all."""
+def for_downloads(environment: Mapping[str, str], reads: Sequence[str]) -> dict[str, str]:
+    """Return the variables of a download without logins. A lock or an `.npmrc` can use them all."""
     proxies = [name for name, value in environment.items() if name.upper() in PROXIES and "@" not in value]
     return variables(environment, [*reads, *proxies, *AUTHORITIES])
 
 
-def npm_settings(settings: Mapping[str, object]) -> dict[str, str]:
-    """Return those of the user's settings of npm that say where packages come from, and have no password."""
+def public_settings(settings: Mapping[str, object], names: re.Pattern[str]) -> dict[str, str]:
+    """Return those of the user's settings of a tool that have one of these names, without the logins in addresses."""
     texts = {
         name: str(value).lower() if isinstance(value, bool) else value for name, value in settings.items()
     }
     return {
-        name: value
+        name: LOGIN.sub("", value)
         for name, value in texts.items()
-        if NPM_SETTINGS.fullmatch(name) and isinstance(value, str) and value and not LOGIN.search(value)
+        if names.fullmatch(name) and isinstance(value, str) and value
     }
 
 
+def authorities() -> list[Path]:
+    """Return the certificates of CAs that variables name."""
+    return [Path(os.environ[name]) for name in sorted(AUTHORITIES) if os.environ.get(name)]
+
+
 def system() -> list[Path]:
-    """Return the files of the system that the builds of a branch see, and programs behind links such as /opt/node."""
+    """Return the files of the system that builds see, and programs behind links such as /opt/node."""
     found = [path for pattern in SYSTEM for path in sorted(Path("/").glob(pattern))]
     linked = {path for path in _programs() if path.is_absolute() and _real(path) != path}
     others = (path for path in sorted(linked) if {*found, Path.home()}.isdisjoint([path, *path.parents]))
@@ -101,11 +104,16 @@ def advice(output: str, home: Path, reads: Sequence[str], readable: Sequence[Pat
     `readable`: further folders that it could read.
     """
     words = set(re.findall(r"\w\w+|/[^\s'\":;,()]+", output))
-    seen = {*paths(home, reads), *readable, Path(tempfile.gettempdir())}
-    files = {path for path in (_real(Path(word)) for word in words if word[0] == "/") if home in path.parents}
-    hidden = {path for path in files if path.exists() and seen.isdisjoint([path, *path.parents])}
+    own = map(Path, ("/dev", "/proc", "/run", tempfile.gettempdir()))
+    seen = {*system(), *paths(home, reads, everywhere=True), *readable, *own}
+    files = {_real(Path(word)) for word in words if word[0] == "/" and os.access(word, os.R_OK)}
+    hidden = {
+        path for path in files if not home.is_relative_to(path) and seen.isdisjoint([path, *path.parents])
+    }
     names = words & (os.environ.keys() - variables(os.environ, reads).keys())
-    missing = sorted(names) + sorted(f"~/{path.relative_to(home)}" for path in hidden)
+    missing = sorted(names) + sorted(
+        f"~/{path.relative_to(home)}" if home in path.parents else str(path) for path in hidden
+    )
     if not missing:
         return ""
     allowed = f"platform_build_reads: [{', '.join([*reads, *missing])}]"

@@ -12,7 +12,7 @@ from threading import Lock as Mutex
 
 from packaging.utils import parse_sdist_filename
 
-from . import backend, indexes, own_packages, pip, sdists
+from . import backend, own_packages, pip, sdists
 from .cache import Cache
 from .lock import Lock, Pin
 from .sandbox import Sandbox
@@ -134,8 +134,8 @@ class Dependencies:
         lacking = f"{error}\n{pin.requirement} has no wheel for Python {target.python} on {target.machine}"
         with tempfile.TemporaryDirectory(prefix="tandem-download-") as place:
             try:
-                path = indexes.download(pin, options, pip.settings(), Path(place))
-            except OSError as other:
+                path = pip.download_source(pin, options, Path(place), self.sandbox)
+            except pip.PipError as other:
                 raise pip.PipError(f"{lacking}, and its source code can't be downloaded: {other}") from None
             if path is None:
                 raise pip.PipError(

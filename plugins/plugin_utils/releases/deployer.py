@@ -10,7 +10,7 @@ import socket
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
-from . import children
+from . import git
 
 # Variables of GitHub Actions and GitLab CI with the person who started the pipeline.
 PIPELINE_USERS = ("GITHUB_ACTOR", "GITLAB_USER_LOGIN")
@@ -36,8 +36,4 @@ def repository_of(folder: Path) -> Path | None:
 
 
 def _commit(repository: Path) -> str:
-    command = ["git", "-C", str(repository), "describe", "--always", "--exclude=*", "--abbrev=10", "--dirty"]
-    try:
-        return str(children.run(command, capture_output=True, text=True).stdout).strip()
-    except FileNotFoundError:
-        return ""
+    return git.ask(repository, "describe", "--always", "--exclude=*", "--abbrev=10", "--dirty") or ""

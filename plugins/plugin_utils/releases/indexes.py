@@ -2,16 +2,21 @@
 # SPDX-License-Identifier: Apache-2.0
 """Download the source archive of a locked package. pip can't do that without running the archive's code.
 
+A program of its own, for the sandbox. Its input has the arguments of `download` as JSON.
 The indexes are those of the lock and of pip's settings; https://packaging.python.org/specifications/simple-repository-api/
 """
 
 from __future__ import annotations
 
 import base64
+import hashlib
+import json
 import netrc
 import os
+import re
 import shlex
 import ssl
+import sys
 import urllib.request
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -22,12 +27,10 @@ from urllib.parse import unquote, urljoin, urlsplit, urlunsplit
 from packaging.utils import InvalidSdistFilename, parse_sdist_filename
 from packaging.version import Version
 
-from .lock import Pin
-from .wheel import digest_of
-
 PYPI = "https://pypi.org/simple/"
 TIMEOUT_SECONDS = 120
 NAMES = {"-i": "--index-url", "-f": "--find-links"}
+VARIABLE = re.compile(r"\$\{([A-Z0-9_]+)\}")  # as for pip
 
 
 class _Links(HTMLParser):
@@ -39,22 +42,23 @@ class _Links(HTMLParser):
         self.found += [value for name, value in attrs if (tag, name) == ("a", "href") and value]
 
 
-def download(pin: Pin, options: Sequence[str], settings: Mapping[str, str], folder: Path) -> Path | None:
-    """Download the archive that has one of the pin's hashes into a folder; None if no index has one.
+def download(
+    name: str, version: str, hashes: Sequence[str], options: Sequence[str], settings: Mapping[str, str]
+) -> None:
+    """Download the archive that has one of the hashes into the current folder, if an index has one.
 
     `options`: lines of the lock; `settings`: pip's, by name. Raises `OSError` if an index or file can't be read.
     """
-    version = pin.requirement.partition("==")[2]
     context = ssl.create_default_context(cafile=settings.get("cert") or os.environ.get("REQUESTS_CA_BUNDLE"))
-    for page in _pages(pin.name, options, settings) if version else ():
+    for page in _pages(name, options, settings) if version else ():
         for url in _links(page, context):
-            name = unquote(urlsplit(url).path).rpartition("/")[2]
+            file = unquote(urlsplit(url).path).rpartition("/")[2]
             with suppress(InvalidSdistFilename):
-                if parse_sdist_filename(name) == (pin.name, Version(version)):
-                    (folder / name).write_bytes(_read(url, page, context)[0])
-                    if digest_of(folder / name) in pin.hashes:
-                        return folder / name
-    return None
+                if parse_sdist_filename(file) == (name, Version(version)):
+                    content = _read(url, page, context)[0]
+                    if hashlib.sha256(content).hexdigest() in hashes:
+                        Path(file).write_bytes(content)
+                        return
 
 
 def _pages(name: str, options: Sequence[str], settings: Mapping[str, str]) -> Iterator[str]:
@@ -65,7 +69,7 @@ def _pages(name: str, options: Sequence[str], settings: Mapping[str, str]) -> It
         option = NAMES.get(option, option)
         given[option] = [
             *(() if option == "--index-url" else given.get(option, ())),
-            *map(os.path.expandvars, values),
+            *(VARIABLE.sub(lambda found: os.environ.get(found[1]) or found[0], value) for value in values),
         ]
     yield from given.get("--find-links", ())
     if "--no-index" not in given:
@@ -107,3 +111,10 @@ def _read(url: str, page: str, context: ssl.SSLContext) -> tuple[bytes, str]:
     # S310: the same address as above; urllib follows no redirect to a file.
     with urllib.request.urlopen(request, timeout=TIMEOUT_SECONDS, context=context) as answer:  # noqa: S310
         return answer.read(), answer.geturl()
+
+
+if __name__ == "__main__":
+    try:
+        download(**json.load(sys.stdin))
+    except OSError as problem:
+        sys.exit(str(problem))

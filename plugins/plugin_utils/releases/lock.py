@@ -6,9 +6,10 @@ from __future__ import annotations
 
 import re
 import shlex
+from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
-from urllib.parse import unquote
+from urllib.parse import unquote, urlsplit
 
 from packaging.requirements import InvalidRequirement, Requirement
 from packaging.utils import canonicalize_name
@@ -26,6 +27,7 @@ FOLDER = re.compile(
 GIT = re.compile(r"git\+(?P<url>\S+)@(?P<commit>[0-9a-f]{40})(?:#(?P<options>\S*))?")
 # Poetry and Pipenv write the name of a package at the end of its address.
 EGG = re.compile(r"(?:(?:-e|--editable)[= ]\s*)?(?P<address>git\+\S+[#&]egg=(?P<name>[\w.-]+)\S*)")
+LOCAL = re.compile(r"--find-links (?P<folder>'/[^']*'|(/|file:)[^\s'\"\\]*)$|[^\s@]+ ?@ ?(?P<file>file:\S+)")
 OTHER_FILES = ("-r", "--requirement", "-c", "--constraint")
 
 
@@ -140,6 +142,17 @@ def local_folders(text: str, folder: Path) -> list[Path]:
                 raise LockError(f"'{line[:80]}': {path} is not a folder")
             if path != folder.resolve():
                 found.append(path)
+    return found
+
+
+def local_paths(lines: Iterable[str]) -> list[Path]:
+    """Return the folders of wheels and the wheels on this machine that options and pins name, and the links in them."""
+    found = []
+    for line in lines:
+        if named := LOCAL.match(line):
+            (place,) = shlex.split(named["folder"]) if named["folder"] else [named["file"]]
+            path = Path(unquote(urlsplit(place).path) if place.startswith("file:") else place)
+            found += [path, *(file for file in path.glob("*") if file.is_symlink())]
     return found
 
 

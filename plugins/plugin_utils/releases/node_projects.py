@@ -154,10 +154,8 @@ class NodeProject:
         self, folder: Path, cache: Cache, sandbox: Sandbox, options: Sequence[str]
     ) -> None:
         settings = {**PNPM_SETTINGS, "prefer-symlinked-executables": "true"}
-        arguments = ["install", "--frozen-lockfile", "--ignore-scripts", *options]
-        arguments += [f"--config.{name}={value}" for name, value in settings.items()]
-        arguments += [f"--store-dir={folder / '.pnpm-store'}"] if sandbox.branch else []
-        npm.download(folder, sandbox, arguments, node_tools.of_pnpm(self.pnpm).program("pnpm", cache))
+        options = [*options, *(f"--config.{name}={value}" for name, value in settings.items())]
+        npm.install_with_pnpm(folder, sandbox, node_tools.of_pnpm(self.pnpm).program("pnpm", cache), options)
 
 
 def _programs(names: Sequence[str]) -> dict[str, str]:

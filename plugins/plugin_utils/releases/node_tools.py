@@ -53,7 +53,7 @@ class Tool:
         if known := cache.remembered(key):
             return known
         with tempfile.TemporaryDirectory(prefix="tandem-download-") as place:
-            npm.run(Path(place), Sandbox(), "pack", self.spec, "--ignore-scripts")
+            npm.download(Path(place), Sandbox.find(), ["pack", self.spec, "--ignore-scripts"])
             (file,) = Path(place).glob("*.tgz")
             if base64.b64encode(hashlib.sha512(file.read_bytes()).digest()).decode() != self.integrity:
                 raise npm.NpmError(f"the registry's {self.spec} does not have the hash that Tandem knows")

@@ -1,30 +1,32 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""Run npm on the controller: downloads, which run no scripts of packages, and builds in the sandbox."""
+"""Run npm on the controller: downloads, in which no code of packages has the user's logins, and builds."""
 
 from __future__ import annotations
 
 import json
 import os
 import shutil
-import subprocess
 import tempfile
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from functools import cache
 from pathlib import Path
 
-from . import build_inputs, children
+from . import build_inputs, git
 from .sandbox import Sandbox
+from .texts import read_text
 from .tool_output import cause
 
-TIMEOUT_SECONDS = 1200
+GUARD = Path(__file__).with_name("guards") / "npm.cjs"
 NPM_FILES = "lib/node_modules"  # beside the folder of Node.js, in its own releases
 QUIET = ("--ignore-scripts", "--no-audit", "--no-fund")
+NO_HOOKS = "--config.ignore-pnpmfile=true"
 # A folder without the settings of any project.
 NEUTRAL = Path("/")
 LOGINS = (
-    "\nA branch gets no logins of registries. If every branch may have them, add ~/.npmrc, or the variable that "
-    "its .npmrc uses, to platform_build_reads"
+    "\nBranches and the scripts of packages get no logins of registries. If all of them may have these, add ~/.npmrc, "
+    "or the variable that the project's .npmrc uses, to platform_build_reads"
 )
 
 
@@ -37,24 +39,97 @@ def install(folder: Path, sandbox: Sandbox, *options: str) -> None:
     download(folder, sandbox, ["ci", *options, *QUIET])
 
 
-def download(folder: Path, sandbox: Sandbox, arguments: Sequence[str], pnpm: Path | None = None) -> None:
-    """Run a command of npm, or of the program `pnpm`, that downloads packages. Raises `NpmError` and `SandboxError`."""
-    if not sandbox.branch:
-        _run(folder, sandbox.for_downloads(), arguments, [], {}, pnpm)
-        return
-    # The branch's .npmrc can name any registry, variable, file and program.
-    listed = children.run([_program(), "config", "list", "--json"], cwd=NEUTRAL, capture_output=True)
-    settings = build_inputs.npm_settings({} if listed.returncode else json.loads(listed.stdout))
-    named = [settings.get("cafile"), *(os.environ.get(name) for name in sorted(build_inputs.AUTHORITIES))]
+def download(folder: Path, sandbox: Sandbox, arguments: Sequence[str]) -> None:
+    """Run a command of npm that downloads packages. Raises `NpmError` and `SandboxError`.
+
+    If npm wants to run code of a package, the user's logins only fill a cache, and the command runs again without them.
+    """
+    if sandbox.branch:
+        _without_logins(folder, sandbox, arguments)
+    elif not sandbox.program:
+        _run(folder, sandbox.with_logins(), arguments, [], {})
+    else:
+        with tempfile.TemporaryDirectory(prefix="tandem-npm-") as place:
+            notes, packages = Path(place).resolve(), Path(place).resolve() / "cache"
+            if _with_logins(folder, sandbox, arguments, notes):
+                return
+            # The user's own cache has the packages of other projects, and must not be changed by a script.
+            arguments = [*arguments, f"--cache={packages}"]
+            _with_logins(folder, sandbox, arguments, notes)
+            variables = dict(_mirrors(notes, sandbox))
+            _without_logins(
+                folder, sandbox, [*arguments, "--prefer-offline"], None, [packages, notes / "git"], variables
+            )
+
+
+def install_with_pnpm(folder: Path, sandbox: Sandbox, pnpm: Path, options: Sequence[str]) -> None:
+    """Install the locked packages of a project with the program `pnpm`. Raises `NpmError` and `SandboxError`."""
+    install = ["install", "--frozen-lockfile", "--ignore-scripts", *options]
+    store = f"--store-dir={folder / '.pnpm-store'}"
+    if sandbox.branch:
+        _without_logins(folder, sandbox, [*install, store], pnpm)
+    elif "\npnpmfileChecksum:" not in read_text(folder / "pnpm-lock.yaml"):
+        _run(folder, sandbox.with_logins(), [*install, NO_HOOKS], [], {}, pnpm)
+    else:
+        # The lock is valid only with the hooks of a pnpmfile, which can be code of packages.
+        _run(
+            folder,
+            sandbox.with_logins(),
+            ["fetch", "--ignore-scripts", NO_HOOKS, *options, store],
+            [],
+            {},
+            pnpm,
+        )
+        shutil.rmtree(folder / "node_modules", ignore_errors=True)
+        _without_logins(folder, sandbox, [*install, "--prefer-offline", store], pnpm)
+
+
+def _with_logins(folder: Path, sandbox: Sandbox, arguments: Sequence[str], notes: Path) -> bool:
+    """Run npm so that it starts only git, and return whether that was all it wanted. See guards/npm.cjs."""
+    options = f"{os.environ.get('NODE_OPTIONS', '')} --require {json.dumps(str(GUARD), ensure_ascii=False)}"
+    variables = {"NODE_OPTIONS": options, "TANDEM_NPM_NOTES": str(notes)}
+    _run(folder, sandbox.with_logins(), arguments, [GUARD], variables, writable=[notes])
+    return not (notes / "skipped").exists()
+
+
+def _mirrors(notes: Path, sandbox: Sandbox) -> Iterator[tuple[str, str]]:
+    """Copy the repositories that npm has asked for, and return the variables with which git takes the copies."""
+    (notes / "git").mkdir()
+    count = 0
+    for url in sorted(set(read_text(notes / "repositories").split())):
+        with suppress(git.GitError):  # npm tries several addresses
+            git.run(
+                sandbox.with_logins(), notes / "git", "clone", "--quiet", "--mirror", "--", url, str(count)
+            )
+            yield f"GIT_CONFIG_KEY_{count}", f"url.file://{notes}/git/{count}.insteadOf"
+            yield f"GIT_CONFIG_VALUE_{count}", url
+            count += 1
+    yield "GIT_CONFIG_COUNT", str(count)
+
+
+def _without_logins(
+    folder: Path,
+    sandbox: Sandbox,
+    arguments: Sequence[str],
+    pnpm: Path | None = None,
+    writable: Sequence[Path] = (),
+    variables: Mapping[str, str] | None = None,
+) -> None:
+    """Download with the user's registries. Here an `.npmrc` may name any registry, variable, file and program."""
+    listed = sandbox.with_logins().run([_program(), "config", "list", "--json"], NEUTRAL)
+    known = {} if listed.returncode else json.loads(listed.stdout)
+    settings = build_inputs.public_settings(known, build_inputs.NPM_SETTINGS)
     with tempfile.NamedTemporaryFile("w", prefix="tandem-npmrc-", encoding="utf-8") as file:
         file.writelines(f"{name}={value}\n" for name, value in settings.items())
         file.flush()
-        readable = [Path(name) for name in (file.name, *named) if name and Path(name).exists()]
-        variables = {"npm_config_globalconfig": str(Path(file.name).resolve()), "npm_config_git": "git"}
+        readable = [
+            *(Path(name) for name in (file.name, settings.get("cafile")) if name),
+            *build_inputs.authorities(),
+        ]
+        further = {**(variables or {}), "npm_config_globalconfig": file.name, "npm_config_git": "git"}
         if pnpm:
-            readable.append(pnpm.parents[1])
-            variables |= {f"pnpm_config_{name.replace('-', '_')}": value for name, value in settings.items()}
-        _run(folder, sandbox.for_downloads(), arguments, readable, variables, pnpm)
+            further |= {f"pnpm_config_{name.replace('-', '_')}": value for name, value in settings.items()}
+        _run(folder, sandbox.without_logins(), arguments, readable, further, pnpm, writable)
 
 
 def run(folder: Path, sandbox: Sandbox, *arguments: str) -> None:
@@ -70,7 +145,7 @@ def run_pnpm(
         programs = Path(place).resolve()
         (programs / "pnpm").symlink_to(pnpm)  # for scripts that start other ones
         search = {"PATH": f"{programs}{os.pathsep}{os.environ['PATH']}"}
-        _run(folder, sandbox, arguments, [pnpm.parents[1], programs], {**variables, **search}, pnpm)
+        _run(folder, sandbox, arguments, [programs], {**variables, **search}, pnpm)
 
 
 def _run(
@@ -80,30 +155,28 @@ def _run(
     readable: Sequence[Path],
     variables: Mapping[str, str],
     pnpm: Path | None = None,
+    writable: Sequence[Path] = (),
 ) -> None:
-    program, environment = _program(), {**sandbox.environment(), **variables}
-    search = os.environ["PATH"]
-    node = None if sandbox.reads is None else _managed_node(NEUTRAL if sandbox.branch else folder, search)
+    program, search = _program(), os.environ["PATH"]
+    variables = {**variables, "CI": "1", "npm_config_update_notifier": "false"}
+    readable = [*readable, *([pnpm.parents[1]] if pnpm else [])]
+    asked = NEUTRAL if sandbox.branch else folder
+    node = None if sandbox.reads is None else _managed_node(asked, search)
     if node:  # the manager's files are hidden, so the build starts it directly
         program, readable = "npm", [*readable, node, node.parent / NPM_FILES]
-        environment["PATH"] = f"{node}{os.pathsep}{variables.get('PATH', search)}"
-    title = "pnpm" if pnpm else "npm"
-    try:
-        done = children.run(
-            sandbox.wrap([str(pnpm or program), *arguments], folder, readable),
-            cwd=folder,
-            env={**environment, "CI": "1", "npm_config_update_notifier": "false"},
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            timeout=TIMEOUT_SECONDS,
-            text=True,
-        )
-    except subprocess.TimeoutExpired:
-        raise NpmError(f"{title} {arguments[0]} did not end within {TIMEOUT_SECONDS} s") from None
+        variables["PATH"] = f"{node}{os.pathsep}{variables.get('PATH', search)}"
+    command = [pnpm or program, *arguments]
+    done = sandbox.run(
+        command, folder, writable=[folder, *writable], readable=readable, variables=variables, merged=True
+    )
     if done.returncode != 0:
-        refused = sandbox.network and any(code in done.stdout for code in ("E401", "E403", "E404"))
-        advice = LOGINS if refused else sandbox.advice(done.stdout, readable)
+        refused = any(code in done.stdout for code in ("E401", "E403", "E404"))
+        advice = (
+            LOGINS
+            if refused and sandbox.network and not sandbox.logins
+            else sandbox.advice(done.stdout, readable)
+        )
+        title = "pnpm" if pnpm else "npm"
         raise NpmError(f"{title} {' '.join(arguments[:2])} failed:\n{cause(done.stdout)}{advice}")
 
 
@@ -121,12 +194,9 @@ def _program() -> str:
 @cache
 def _managed_node(folder: Path, search: str) -> Path | None:
     """Return the folder of the Node.js that a version manager starts in `folder`; None if `search`, PATH, has it."""
-    try:
-        done = children.run(
-            ["node", "--print", "process.execPath"], cwd=folder, capture_output=True, text=True
-        )
-    except OSError:
-        return None  # npm reports it
+    done = (
+        Sandbox.find().with_logins().run(["node", "--print", "process.execPath"], folder, readable=[folder])
+    )
     found = Path(done.stdout.strip()).parent
     is_managed = not done.returncode and str(found) not in search.split(os.pathsep)
     return found if is_managed and (found.parent / NPM_FILES).is_dir() else None

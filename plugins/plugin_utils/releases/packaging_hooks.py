@@ -49,15 +49,13 @@ def build(
     `variables`: part of the environment, unless the user has set them.
     """
     system = tomllib.loads(read_text(folder / "pyproject.toml")).get("build-system", {})
-    environment = {**variables, **pip.build_environment(sandbox)}
-    environment.pop("PYTHONPATH", None)
+    changes = {**pip.build_variables(sandbox, variables), "PYTHONPATH": None}
     try:
         prefix = _environment(backends, system.get("requires", DEFAULT), sandbox)
         backend = [system.get("build-backend", DEFAULT_BACKEND), *system.get("backend-path", [])]
         command = [prefix / "bin/python", "-P", "-c", HOOKS, folder, destination, *backend]
-        path = os.pathsep.join([str(prefix / "bin"), environment.get("PATH", os.defpath)])
-        words = sandbox.wrap(list(map(str, command)), folder.parent, [prefix])
-        pip.run(words, folder.parent, environment | {"PATH": path}, "the build")
+        path = os.pathsep.join([str(prefix / "bin"), *os.get_exec_path()])
+        pip.run(command, folder.parent, sandbox, [prefix], changes | {"PATH": path}, "the build")
         if not any(destination.glob("*.whl")):
             pip.build(folder, destination, backends, sandbox, variables)
     except pip.PipError as error:

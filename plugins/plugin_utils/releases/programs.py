@@ -19,7 +19,7 @@ import zipfile
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from . import children, npm
+from . import npm
 from .sandbox import Sandbox
 from .texts import read_text
 from .wheel import SCRIPT_NAME
@@ -44,8 +44,8 @@ def unpack(source: Path, folder: Path) -> Path:
     if zipfile.is_zipfile(source) and source.suffix == ".zip":
         _unzip(source, folder)
     elif ".tar" in source.name or source.suffix in (".tgz", ".txz"):
-        command = ["tar", "--extract", "--no-same-owner", "--file", str(source), "--directory", str(folder)]
-        done = children.run(command, capture_output=True, text=True)
+        command = ["tar", "--extract", "--no-same-owner", "--file", str(source.resolve())]
+        done = Sandbox.find().run(command, folder, writable=[folder], readable=[source])
         if done.returncode != 0:
             raise ProgramError(f"{source} can't be unpacked: {done.stderr.strip()[-300:]}")
     else:

@@ -13,10 +13,10 @@ import json
 import os
 import re
 import shutil
-import subprocess
 import sys
 import tempfile
 import zipfile
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from threading import Lock as Mutex
@@ -24,7 +24,7 @@ from typing import Any
 
 from ...module_utils.services import trees
 from ...module_utils.services.releases import layer_path
-from . import children, own_packages, pip
+from . import own_packages, pip
 from .cache import Cache
 from .sandbox import Sandbox
 from .target import NODE, Target
@@ -46,7 +46,6 @@ HEAD = """\
 """
 NOT_NEEDED = ("conda-meta", "man", "share/doc", "share/info", "share/man", "share/terminfo", "lib/terminfo")
 SYSTEM_CERTIFICATES = "/etc/ssl/certs/ca-certificates.crt"
-TIMEOUT_SECONDS = 1200
 _WORKING = Mutex()
 
 
@@ -122,7 +121,16 @@ def _install(runtime: Runtime, cache: Cache) -> Wheel:
     what = f"{TITLES[runtime.name]} {runtime.version} can't be downloaded from conda-forge"
     with tempfile.TemporaryDirectory(prefix="tandem-runtime-") as place:
         folder, prefix = Path(place, "root"), str(layer_path(runtime.key))
-        _conda(cache, what, "install", SUBDIRS[runtime.machine], str(folder), prefix, *runtime.packages)
+        _conda(
+            cache,
+            what,
+            "install",
+            SUBDIRS[runtime.machine],
+            str(folder),
+            prefix,
+            *runtime.packages,
+            writable=[Path(place)],
+        )
         for name in NOT_NEEDED:
             shutil.rmtree(folder / name, ignore_errors=True)
         # Debian updates its CAs, and people add their own.
@@ -133,28 +141,27 @@ def _install(runtime: Runtime, cache: Cache) -> Wheel:
         return cache.add_layer(folder, names, runtime.key)
 
 
-def _conda(cache: Cache, what: str, *arguments: str) -> str:
+def _conda(cache: Cache, what: str, *arguments: str, writable: Sequence[Path] = ()) -> str:
     """Run conda.py and return its output. `what`: the start of the message if it fails."""
-    lock = own_packages.locked("py-rattler")
+    lock, sandbox = own_packages.locked("py-rattler"), Sandbox.find()
 
     def unpack(folder: Path) -> None:
         with tempfile.TemporaryDirectory(prefix="tandem-download-") as place:
-            pip.download_backends(lock, Path(place), Sandbox())
+            pip.download_backends(lock, Path(place), sandbox)
             with zipfile.ZipFile(next(Path(place).glob("*.whl"))) as wheel:
                 wheel.extractall(folder)
 
     library = cache.tool(key_of(lock.pins[0].line(), os.uname().sysname, os.uname().machine), unpack)
-    try:
-        done = children.run(
-            [sys.executable, "-P", Path(__file__).with_name("conda.py"), *arguments],
-            env={**os.environ, "PYTHONPATH": str(library), "RATTLER_CACHE_DIR": str(cache.folder / "conda")},
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-            timeout=TIMEOUT_SECONDS,
-        )
-    except subprocess.TimeoutExpired:
-        raise RuntimeLockError(f"{what}: no answer within {TIMEOUT_SECONDS} s") from None
+    program = Path(__file__).with_name("conda.py")
+    done = sandbox.for_downloads().run(
+        [sys.executable, "-P", program, *arguments],
+        writable=[cache.folder, *writable],
+        readable=[program],
+        variables={
+            "PYTHONPATH": str(library.absolute()),
+            "RATTLER_CACHE_DIR": str(cache.folder.absolute() / "conda"),
+        },
+    )
     if done.returncode:
         raise RuntimeLockError(f"{what}:\n{cause(done.stderr)}")
-    return str(done.stdout)
+    return done.stdout

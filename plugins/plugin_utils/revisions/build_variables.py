@@ -7,22 +7,16 @@ What a build writes is readable by all services of a host, and often by browsers
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Mapping
 from typing import Any
 
 from ..model.catalog.secret_references import REFERENCE
 from ..model.catalog.service_names import REPLACEABLE_NAMES
-from ..model.copies.variables import CONSTANT, CREDENTIAL
+from ..model.copies.builds import PLACEHOLDER, for_build
+from ..model.copies.variables import CONSTANT
 from ..model.environment.database_references import with_database
 from ..model.environment.environments import combined, fixed
 from .revision import parse_environment
-
-# Long enough for Django's checks.
-PLACEHOLDER = "PlaceholderForASecretInTheBuildOfARelease0123456789"
-# Bundlers put these into the pages.
-PUBLIC = re.compile(r"(^|_)PUBLIC_|^(VITE|REACT_APP|VUE_APP|GATSBY)_")
-PASSWORD_IN_URL = re.compile(r"(://[^:/@\s]*:)[^@\s]+(?=@)")
 
 
 def build_variables(
@@ -47,11 +41,7 @@ def build_variables(
 
 def _hidden(values: Mapping[str, str], is_encrypted: bool = False) -> dict[str, str]:
     """Return variables without the secrets that people have written into them."""
-
-    def hidden(name: str, value: str) -> str:
-        is_secret = (is_encrypted and not CONSTANT.fullmatch(value)) or CREDENTIAL.search(name.upper())
-        if value and is_secret and not PUBLIC.search(name):
-            return PLACEHOLDER
-        return PASSWORD_IN_URL.sub(rf"\g<1>{PLACEHOLDER}", value) if "${" not in value else value
-
-    return {name: hidden(name, value) for name, value in values.items()}
+    return {
+        name: for_build(name, value, is_encrypted and not CONSTANT.fullmatch(value))
+        for name, value in values.items()
+    }

@@ -17,6 +17,18 @@ from .store import generate
 VARIABLE = "TANDEM_RECOVERY_KEY"
 FILE = ".recovery-key"
 FORMER = ".former"
+_WITHDRAWN: dict[str, str] = {}
+
+
+def withdraw() -> None:
+    """Take the key out of the environment, so that no child process and no expansion of variables gets it."""
+    if VARIABLE in os.environ:
+        _WITHDRAWN[VARIABLE] = os.environ.pop(VARIABLE)
+
+
+def given() -> str:
+    """Return the key that this process got in the variable; empty if it got none."""
+    return os.environ.get(VARIABLE, _WITHDRAWN.get(VARIABLE, "")).strip()
 
 
 def folder() -> Path:
@@ -27,8 +39,8 @@ def folder() -> Path:
 
 def find(platform: str, directory: Path | None = None) -> str | None:
     """Return the recovery key of the platform with this id, or None. `directory`: its store, which may have it."""
-    if given := os.environ.get(VARIABLE, "").strip():
-        return given
+    if key := given():
+        return key
     places = [folder() / platform, *([directory / FILE] if directory else [])]
     return next((path.read_text(encoding="utf-8").strip() for path in places if path.exists()), None)
 

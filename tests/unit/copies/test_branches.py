@@ -6,9 +6,15 @@ from functools import partial
 from http.server import HTTPServer, SimpleHTTPRequestHandler
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.branches import BranchError, folder_of
+from ansible_collections.tandem.platform.plugins.plugin_utils.releases import branches
+from ansible_collections.tandem.platform.plugins.plugin_utils.releases.branches import BranchError
+from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sandbox import Sandbox
 
 NAMES = ["feature/cart", "корзина", "$(touch${IFS}hacked)", "{{x}}", "-x", "a;b", "--upload-pack=touch"]
+
+
+def folder_of(project, branch, place):
+    return branches.folder_of(project, branch, place, Sandbox.find(branch=True))
 
 
 @pytest.fixture

@@ -330,7 +330,7 @@ def test_a_merged_branch_is_built_again(own, branch, cache, registry, monkeypatc
 def test_no_hook_of_git_runs_for_a_branch(app, outside, tmp_path):
     commit(app.parent, {"app/app.py": "", ".git/hooks/post-checkout": f"#!/bin/sh\ntouch {outside}/ran"})
     git(app, "branch", "cart")
-    assert (folder_of(app, "cart", tmp_path / "tree") / "app.py").exists()
+    assert (folder_of(app, "cart", tmp_path / "tree", Sandbox.find(branch=True)) / "app.py").exists()
     assert not (outside / "ran").exists()
 
 

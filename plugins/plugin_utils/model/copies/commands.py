@@ -8,7 +8,7 @@ import re
 from typing import Any
 
 from ..catalog.celery_commands import celery_scheduler
-from .variables import LOCAL, OF_REFERENCES, REFERRED, TRUTH, Own, is_credential, is_random, with_defaults
+from .variables import LOCAL, OF_REFERENCES, REFERRED, TRUTH, Own, is_secret, with_defaults
 
 # URLs, mail addresses, IP addresses, and expressions of Ansible. Names of modules look like host names.
 OUTWARD = re.compile(r"://|\w@[\w-]+\.\w|\{[{%]|(?<![\w.])\d+(\.\d+){3}(?![\w.])")
@@ -41,7 +41,7 @@ def _leads_out(name: str, value: str, own: Own) -> bool:
     """Return whether the value of an option or variable can lead to another system, or open it."""
     if TRUTH.fullmatch(value) or OF_REFERENCES.fullmatch(value):
         return False
-    if is_credential(name) or is_random(value):
+    if is_secret(name, value):
         return True
     if own.is_address(value) or (re.fullmatch(LOCAL, value) and name in ("", "BIND", "HOST", "HOSTNAME")):
         return False

@@ -17,6 +17,7 @@ from ..catalog.parts import declared_parents
 from ..catalog.service import is_site, keys_with
 from ..catalog.service_names import PLATFORM_COMPONENTS, url_name
 from ..names import PART_NAME_LENGTH, RELAY_SUFFIX, SERVICE_NAME_LENGTH
+from .builds import copied_build
 from .commands import copied_command
 from .earlier_previews import earlier_value
 from .variables import Own, copied_value, copied_variables
@@ -161,6 +162,7 @@ def _entry(
 ) -> tuple[dict[str, Any], list[str], list[str]]:
     """Return one entry of the copy, the secrets made for its variables, and the variables that need another value."""
     result = {key: value for key, value in entry.items() if key in {*KEPT, "command", "entrypoint"}}
+    result |= {"build": copied_build(entry["build"])} if isinstance(entry.get("build"), Mapping) else {}
     if "part_of" in entry:
         result["part_of"] = target.name
     elif not is_site(entry):

@@ -16,13 +16,12 @@ from typing import Any
 
 from ..catalog.service import Secret
 
-# Builds use these two as well: a change builds services again.
+# Builds use these three as well, and `is_random`: a change builds services again.
 CONSTANT = re.compile(r"[+-]?[\d.]*|true|false|yes|no|on|off|none|null", re.IGNORECASE)
 CREDENTIAL = re.compile(
     r"(^|_)(CREDENTIALS?|PASS|PASSPHRASE|PASSWD|PASSWORD|PWD|SALT|SECRET|TOKEN"
     r"|(ACCESS|API|APP|AUTH|ENCRYPTION|LICENSE|PRIVATE|SECRET|SESSION|SIGNING)_?KEY)(_BASE|_ID|_?\d+)?$"
 )
-
 KEY = re.compile(r"_KEYS?(_ID|_?\d+)?$")
 
 # What stands for a reference without a default. No variable can contain it.
@@ -132,6 +131,11 @@ def with_defaults(text: str) -> str:
 def is_credential(name: str) -> bool:
     """Return whether a name in capitals is that of a password or key."""
     return bool(CREDENTIAL.search(name) or KEY.search(name))
+
+
+def is_secret(name: str, text: str) -> bool:
+    """Return whether a variable or option has a credential, by its name in capitals or by its value."""
+    return is_credential(name) or is_random(text)
 
 
 def is_random(text: str) -> bool:
