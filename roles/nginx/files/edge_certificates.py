@@ -56,11 +56,16 @@ class Certificate:
 
     def covers(self, name: str) -> bool:
         """Return whether clients accept it for a name."""
-        return name in self.names or f"{WILDCARD}{name.partition('.')[2]}" in self.names
+        return name in self.names or wildcard_of(name) in self.names
 
     def is_fresh(self, now: float) -> bool:
         """Return whether less than two thirds of its lifetime are over."""
         return (self.end - now) * 3 > self.end - self.start
+
+
+def wildcard_of(name: str) -> str:
+    """Return the wildcard that covers a name."""
+    return WILDCARD + name.partition(".")[2]
 
 
 def choose(

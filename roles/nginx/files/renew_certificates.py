@@ -21,12 +21,12 @@ import signal
 import subprocess
 import sys
 import time
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TypedDict
 
-from edge_certificates import WILDCARD, Certificate, Files, Wanted, choose, write
+from edge_certificates import WILDCARD, Certificate, Files, Wanted, choose, wildcard_of, write
 
 HOUR_S = 3600
 # Let's Encrypt pauses an account after 1152 failures in a row for a name, of which it forgets one a day. So after a day
@@ -43,6 +43,11 @@ CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE---
 def log(text: str) -> None:
     """Write a line to the journal."""
     print(text, file=sys.stderr, flush=True)
+
+
+def to_order(names: Collection[str]) -> list[str]:
+    """Return the names that no wildcard among them covers. Let's Encrypt refuses an order with others."""
+    return [name for name in names if name.startswith(WILDCARD) or wildcard_of(name) not in names]
 
 
 def refused(names: Iterable[str], messages: str) -> set[str]:
@@ -157,11 +162,12 @@ class Renewal:
         names = [name for name in one.names if not has_to_wait(self.state.refused.get(name), now)]
         return names if self._missing(one, names) else []
 
-    def _missing(self, one: Wanted, names: Iterable[str]) -> bool:
+    def _missing(self, one: Wanted, names: Collection[str]) -> bool:
         """Return whether there is no new certificate with exactly these names from this server."""
         own = self.new.get(one.name) or self.own.get(one.name)
         issued = one.name in self.new or (own and self.state.issued.get(one.name) == own.digest)
-        return not (own and issued and own.is_fresh(time.time()) and own.names == set(names))
+        same = own and set(to_order(own.names)) == set(to_order(names))
+        return not (own and issued and own.is_fresh(time.time()) and same)
 
     def request(self, one: Wanted, client: Client) -> bool:
         """Request a certificate, without names that the server refuses; return whether to try again soon."""
@@ -172,7 +178,7 @@ class Renewal:
                 log(f"{one.name}: follows later, because of the limit for orders")
                 return False
             self.state.orders.append(now)
-            certificate, messages = client.request(names, one.challenge)
+            certificate, messages = client.request(to_order(names), one.challenge)
             if certificate:
                 log(f"{one.name}: new certificate for {', '.join(names)}")
                 self.new[one.name] = certificate
@@ -180,7 +186,7 @@ class Renewal:
                 for name in names:
                     self.state.refused.pop(name, None)
                 return False
-            wrong = refused(names, messages)
+            wrong = refused(to_order(names), messages)
             if not wrong:
                 log(f"{one.name}: no certificate for {', '.join(names)}")
                 return count_failure(self.state.failed, one.name, now) == 1
@@ -264,7 +270,10 @@ def main(settings: Path, folder: Path, units: Sequence[str]) -> int:
     files = Files(folder, directory, plan["certificates"][0]["name"])
     state = load(directory / "requested", files, plan["ca"], hashlib.sha256(text.encode()).hexdigest())
     certificates = {item["name"]: item["names"] for item in plan["certificates"]}
-    names = {name for listed in certificates.values() for name in listed}
+    names: set[str] = set()
+    for listed in certificates.values():
+        # A name beside its wildcard is ordered only while that is refused.
+        names.update(to_order(listed), (name for name in listed if wildcard_of(name) in state.refused))
     state.refused = {name: failures for name, failures in state.refused.items() if name in names}
     state.failed = {name: failures for name, failures in state.failed.items() if name in certificates}
     # systemd removes this folder at the end.

@@ -37,6 +37,8 @@ if "--signcsr" in sys.argv:
     if len(open(attempts).readlines()) <= int(os.environ["FAILURES"]):
         sys.exit("ERROR: Order in status invalid")
     for name in names.get_values_for_type(x509.DNSName):
+        if name[0] != "*" and "*." + name.partition(".")[2] in names.get_values_for_type(x509.DNSName):
+            sys.exit(f"ERROR: Domain name {{name}} is redundant with a wildcard domain in the same request")
         if name.removeprefix("*.") in os.environ["WRONG"].split():
             print(f" + Responding to challenge for {{name.removeprefix('*.')}} authorization...", file=sys.stderr)
             sys.exit("ERROR: Challenge is invalid! (returned: invalid) (result: ...)")
@@ -386,3 +388,26 @@ def test_orders_are_limited(edge):
     edge.change(orders=[order - 10801 for order in edge.change()["orders"]])
     assert edge.renew()
     assert edge.used["mail.a.org"] == ["mail.a.org"]
+
+
+def test_a_name_beside_its_wildcard_is_not_ordered_but_has_that_certificate(edge):
+    edge.names("a.org", "*.a.org", "www.a.org", shop=["www.b.org", "*.b.org", "x.y.b.org"])
+    assert edge.renew()
+    assert edge.attempts == [["a.org", "*.a.org"], ["*.b.org", "x.y.b.org"]]
+    assert edge.used["www.b.org"] == ["*.b.org", "x.y.b.org"]
+    # As version 0.3.0 has left it.
+    edge.change(refused={"www.b.org": {"count": 99, "last": time.time()}})
+    assert edge.renew() and len(edge.attempts) == 2
+
+
+def test_a_name_is_ordered_if_its_wildcard_is_refused(edge):
+    edge.names("a.org", shop=["www.b.org", "*.b.org"])
+    assert not edge.renew(wrong="b.org")
+    assert edge.used["www.b.org"] == ["www.b.org"]
+    assert not edge.renew(wrong="b.org") and edge.attempts.count(["www.b.org"]) == 1
+
+
+def test_the_failures_of_a_name_count_while_its_wildcard_is_refused(edge):
+    edge.names("a.org", shop=["www.b.org", "*.b.org"])
+    assert not any(edge.renew(wrong="b.org www.b.org") for _ in range(2))
+    assert edge.change()["refused"]["www.b.org"]["count"] == 2
