@@ -74,7 +74,7 @@ class Client:
         try:
             return self.request("GET", name, _version(version))[0]
         except StoreError as error:
-            if error.status != http.client.NOT_FOUND or str(error).endswith("NoSuchBucket"):
+            if error.status != http.client.NOT_FOUND or " NoSuchBucket" in str(error):
                 raise
             return None
 
@@ -156,13 +156,13 @@ class Client:
                 if response.length:
                     raise http.client.IncompleteRead(body, response.length)
         except urllib.error.HTTPError as error:
-            code = _text(error.read(LARGEST_BYTES).decode(errors="replace"), "Code")
-            raise StoreError(f"{endpoint} answers {error.code} {code}", error.code) from None
+            reason = _reason(error.read(LARGEST_BYTES))
+            raise StoreError(f"{endpoint} answers {error.code} {reason}", error.code) from None
         except (OSError, http.client.HTTPException) as error:
             raise StoreError(f"{endpoint} can't be reached: {getattr(error, 'reason', error)}") from None
         # A copy can fail after the store has sent the status 200.
         if method == "PUT" and b"<Error>" in body:
-            raise StoreError(f"{endpoint} answers {_text(body.decode(errors='replace'), 'Code')}", 500)
+            raise StoreError(f"{endpoint} answers {_reason(body)}", 500)
         return body, response.headers
 
     @cached_property
@@ -170,7 +170,8 @@ class Client:
         context = ssl.create_default_context(cafile=self.settings["ca"] or None)
         # Accept what restic accepts: many private CAs lack extensions that Python 3.13 demands.
         context.verify_flags = context.verify_flags & ~ssl.VERIFY_X509_STRICT | ssl.VERIFY_X509_PARTIAL_CHAIN
-        proxies = urllib.request.ProxyHandler(None if self.proxies else {})
+        # By default, urllib also asks macOS for proxies, which kills a forked process such as Ansible's.
+        proxies = urllib.request.ProxyHandler(urllib.request.getproxies_environment() if self.proxies else {})
         return urllib.request.build_opener(urllib.request.HTTPSHandler(context=context), proxies)
 
     def _signed(
@@ -197,6 +198,14 @@ class Client:
 
 def _version(version: str) -> dict[str, str]:
     return {"versionId": version} if version else {}
+
+
+def _reason(body: bytes) -> str:
+    """Return the code of an error with its message, which can name the right region."""
+    code, message = (
+        " ".join(_text(body.decode(errors="replace"), name).split()) for name in ("Code", "Message")
+    )
+    return code if message in ("", code) else f"{code} ({message[:200]})"
 
 
 def _text(xml: str, name: str) -> str:

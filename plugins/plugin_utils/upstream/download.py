@@ -49,8 +49,10 @@ def download(url: str, target: Path) -> None:
 
 @contextmanager
 def _answer(url: str) -> Iterator[Any]:
+    # By default, urllib also asks macOS for proxies, which kills a forked process such as Ansible's.
+    proxies = urllib.request.ProxyHandler(urllib.request.getproxies_environment())
     try:
-        with urllib.request.build_opener().open(url, timeout=TIMEOUT_SECONDS) as answer:
+        with urllib.request.build_opener(proxies).open(url, timeout=TIMEOUT_SECONDS) as answer:
             yield answer
     except urllib.error.HTTPError as error:
         raise DownloadError(f"{url} answers with status {error.code}") from None

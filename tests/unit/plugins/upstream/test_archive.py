@@ -118,3 +118,9 @@ def test_the_proxy_of_the_environment_is_used(url, target, monkeypatch):
     monkeypatch.setenv("no_proxy", "")
     with pytest.raises(DownloadError, match="answers with status 404"):
         download.download(f"http://releases.invalid/{name}", target)
+
+
+def test_the_system_is_not_asked_for_proxies(url, monkeypatch):
+    """On macOS, that ends a process of Ansible."""
+    monkeypatch.setattr("urllib.request.getproxies", lambda: pytest.fail("the system was asked"))
+    download.check(url)
