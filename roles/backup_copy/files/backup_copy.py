@@ -11,12 +11,14 @@ are the secret store, and the id of the platform.
 
 import argparse
 import json
+import math
 import os
 import re
 import shutil
 import subprocess
 import sys
 import time
+from collections import Counter
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime
@@ -44,6 +46,8 @@ EXCLUDED = (
 # Files that change when a backup is added or removed.
 HEADS = ("pgbackrest/backup/*/backup.info", "restic/*/index/*", "restic/*/snapshots/*")
 FETCHING = "fetching.json"
+# What `fetch` leaves free, in bytes and as a part of the disk: with less, the primary of Postgres leaves the host.
+RESERVE, RESERVED_PART = 1 << 30, 0.05
 BACKUPS, RESTORED = "backups", "restored"
 # What a restore needs of a repository: not its locks.
 NEEDED = ("config", "keys/", "index/", "snapshots/", "data/")
@@ -300,10 +304,11 @@ def fetch(store: Store, at: str, replace: bool) -> str:
         folders = known.get("all") or [str(path) for path in FOLDERS if replace or not has_backups(path)]
         if not folders:
             return "This host has backups. Nothing was changed."
-        for folder in folders:
-            if not known and Path(folder, REPLACED).exists():
-                raise Failed(f"{folder}/{REPLACED} exists. Remove it first. Nothing was changed.")
-            shutil.rmtree(Path(folder, FETCHED), ignore_errors=True)
+        if known:
+            # `find` replaces what that call has restored in the bucket, so it can't continue.
+            write(FETCHING, json.dumps({**known, "at": None}))
+        elif kept := [folder for folder in folders if Path(folder, REPLACED).exists()]:
+            raise Failed(f"{kept[0]}/{REPLACED} exists. Remove it first. Nothing was changed.")
         found = find(store, at)
         if not found:
             if replace or known:
@@ -311,19 +316,47 @@ def fetch(store: Store, at: str, replace: bool) -> str:
             return f"There is no copy in {store.place}."
         wanted = [folder for folder in folders if folder in found["paths"]]
         known = {**found, "at": at, "all": folders, "folders": wanted}
+        check_space(store, known)
+        for folder in folders:
+            shutil.rmtree(Path(folder, FETCHED), ignore_errors=True)
         write(FETCHING, json.dumps(known))
+    else:
+        check_space(store, known)
     while known["folders"]:
         folder = Path(known["folders"][0])
         source, target = f"{known['id']}:{folder}", f"--target={folder / FETCHED}"
         store.restic("--no-lock", "restore", source, target, host=known["host"], folder=known["folder"])
         own(folder / FETCHED, folder.stat())
-        put_in_place(folder)
+        try:
+            subprocess.run(["systemctl", "stop", "tandem-backup.timer", "tandem-backup.service"], check=True)
+            put_in_place(folder)
+        finally:
+            subprocess.run(["systemctl", "start", "tandem-backup.timer"], check=True)
         known["folders"].pop(0)
         write(FETCHING, json.dumps(known))
     if known["folder"] == RESTORED:
         place(store, store.path(f"{RESTORED}/", known["host"]), {})
     marker.unlink()
     return f"This host has the backups that {known['host']} had at {known['time'][:19]} UTC."
+
+
+def check_space(store: Store, known: Mapping[str, Any]) -> None:
+    """Raise `Failed` unless the folders of a copy fit on their disks, beside the present ones."""
+    needed: Counter[int] = Counter()  # bytes by disk
+    for folder in map(Path, known["folders"]):
+        command = ("--no-lock", "ls", "--json", "--recursive", known["id"], str(folder))
+        listed = store.restic(*command, host=known["host"], folder=known["folder"]).stdout.splitlines()
+        existing = folder if folder.exists() else LIBRARY
+        device, disk = existing.stat().st_dev, shutil.disk_usage(existing)
+        needed[device] += sum(json.loads(line).get("size", 0) for line in listed)
+        # What an interrupted call has got is used or removed.
+        needed[device] -= sum(path.stat().st_size for path in (folder / FETCHED).rglob("*") if path.is_file())
+        missing = needed[device] + max(RESERVE, disk.total * RESERVED_PART) - disk.free
+        if missing > 0:
+            raise Failed(
+                f"The disk of {folder} lacks {math.ceil(missing / 1e6)} MB for the copy. The backups on this host are "
+                "unchanged. Next: free space there, and run this again"
+            )
 
 
 def has_backups(folder: Path) -> bool:

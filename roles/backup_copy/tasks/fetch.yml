@@ -2,12 +2,6 @@
 - name: Deploy the configuration
   ansible.builtin.import_tasks: configure.yml
 
-- name: Stop the backups of the database
-  tandem.platform.units:
-    units:
-      - {name: tandem-backup.timer, state: stopped}
-      - {name: tandem-backup.service, state: stopped}
-
 # If it fails, run it again: it continues.
 - name: Get the backups from the S3 store
   ansible.builtin.command:
@@ -18,8 +12,3 @@
 - name: Show what this host has
   ansible.builtin.debug:
     msg: "{{ __backup_copy_fetched.stdout | default('') }}"
-
-- name: Start the backups of the database
-  tandem.platform.units:
-    units:
-      - {name: tandem-backup.timer, state: started}

@@ -34,6 +34,7 @@ lock-path=/tmp/lock
 pg1-path=/var/lib/postgresql/data
 pg1-socket-path=/tmp
 """
+SYSTEMCTL = '#!/bin/sh\necho "$*" >>/var/cache/systemctl\n'
 POSTGRES = """\
 export PGBACKREST_CONFIG=/run/pgbackrest.conf PGBACKREST_STANZA=tandem PGHOST=/tmp
 export PATH=/usr/lib/postgresql/17/bin:/usr/bin PGDATA=/var/lib/postgresql/data
@@ -82,12 +83,16 @@ class Host:
         (etc / "store.json").write_text(json.dumps(settings | changed))
         (etc / "ca.pem").write_text(certificate)
         (etc / "pgbackrest.conf").write_text(PGBACKREST)
+        (etc / "systemctl").write_text(SYSTEMCTL)
+        (etc / "systemctl").chmod(0o755)
+        (self.cache / "systemctl").touch()
         self.sandbox = ["bwrap", "--overlay-src", str(host_packages.ensure()), "--tmp-overlay", "/"]
         self.sandbox += ["--dev", "/dev", "--proc", "/proc", "--perms", "1777", "--tmpfs", "/dev/shm"]
         self.sandbox += ["--bind", str(self.library), "/var/lib", "--bind", str(self.cache), "/var/cache"]
         self.sandbox += ["--ro-bind", str(etc), ETC, "--ro-bind", str(SOURCE), "/run/backup_copy.py"]
         self.sandbox += ["--ro-bind", str(etc / "pgbackrest.conf"), "/run/pgbackrest.conf"]
         self.sandbox += ["--ro-bind-try", str(CLIENT), f"/run/{CLIENT.name}"]
+        self.sandbox += ["--ro-bind", str(etc / "systemctl"), "/usr/bin/systemctl"]
         self.sandbox += ["--cap-add", "ALL", "--die-with-parent", "--clearenv"]
 
     def execute(self, *command, code=0):
@@ -107,6 +112,9 @@ class Host:
 
     def files(self):
         return {path: (self.library / path).read_text() for path in FILES if (self.library / path).exists()}
+
+    def unit_commands(self):
+        return (self.cache / "systemctl").read_text().splitlines()
 
     def state(self):
         return json.loads(self.run("list"))

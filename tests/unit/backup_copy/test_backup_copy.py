@@ -99,6 +99,30 @@ def test_an_earlier_state_replaces_the_present_one(make_host, store):
     assert "worthless" in (host.library / "pgbackrest/.replaced/backup/tandem/backup.info").read_text()
 
 
+def test_a_fetch_that_is_refused_or_fails_leaves_the_backups_running(make_host):
+    host = make_host("wit1", FILES)
+    host.run("copy")
+    assert "is not a time" in host.run("fetch", "--replace", "--at=yesterday", code=1)
+    assert "no such copy" in host.run("fetch", "--replace", "--at=2020-01-01", code=1)
+    sandbox = host.sandbox
+    host.sandbox = [*sandbox, "--size", str(1 << 30), "--tmpfs", "/var/lib/restic"]
+    assert "/var/lib/restic lacks 1 MB" in host.run("fetch", "--replace", code=1)
+    assert not host.unit_commands() and not list(host.library.glob("*/*fetch*"))
+    # A mount point can't be moved.
+    host.sandbox = [*sandbox, "--tmpfs", "/var/lib/pgbackrest/archive"]
+    assert "busy" in host.run("fetch", "--replace", code=1)
+    pause = ["stop tandem-backup.timer tandem-backup.service", "start tandem-backup.timer"]
+    assert host.unit_commands() == pause
+    host.sandbox = sandbox
+    host.run("fetch", "--replace")
+    assert ".replaced exists" in host.run("fetch", "--replace", code=1)
+    assert host.unit_commands() == 3 * pause and host.files() == FILES
+
+
+def test_only_the_program_stops_the_backups():
+    assert "tandem-backup." not in (SOURCE.parents[1] / "tasks/fetch.yml").read_text()
+
+
 @pytest.mark.parametrize("cached", [True, False])
 def test_what_the_bucket_has_lost_is_copied_again(make_host, store, cached):
     host = make_host("wit1", FILES)
