@@ -30,7 +30,7 @@ pg_createcluster 17 main --start
 PASSWORD = "dummy password"
 # Reads the status until all hosts have answered or failed, and ends the console.
 BROWSER = """#!/bin/sh
-page=$(curl -sL -o /dev/null -w '%{url_effective}' "$1")
+page=$(grep -o 'http://[^"]*' "$1")
 for _ in $(seq 60); do
   curl -s "${page}api/status" | tee ~/status.json | grep -q '"pending":[[]]' && break
   sleep 1

@@ -1,6 +1,8 @@
 """Who may use the console, and what it says of hosts that do not answer."""
 
+import queue
 import threading
+from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
@@ -8,7 +10,7 @@ from click.testing import CliRunner
 
 from tandem_cli.commands import console as command
 from tandem_cli.commands import main
-from tandem_cli.console import watching
+from tandem_cli.console import server, watching
 
 
 @pytest.mark.parametrize("path", ["", "api/status", "static/main.js", "plotly.js", "api/docs/README.md"])
@@ -26,11 +28,15 @@ def test_each_route_needs_the_token_and_the_host_name(console, path):
     assert client.post(f"/{token}/{path}").status_code == 405
 
 
-def test_the_address_for_the_browser_works_once(console):
-    client, guard = console.app.test_client(), console.guard
-    assert client.get(f"/{guard.ticket}/", headers={"Host": "example.org"}).status_code == 403
-    assert client.get(f"/{guard.ticket}/").headers["Location"] == f"/{guard.token}/"
-    assert client.get(f"/{guard.ticket}/").status_code == 403
+def test_the_browser_gets_the_address_in_a_private_file(monkeypatch, tmp_path):
+    launched = queue.Queue()
+    monkeypatch.setenv("HOME", str(tmp_path))
+    monkeypatch.setattr(server.click, "launch", launched.put)
+    with server.in_browser("http://127.0.0.1:8000/dummy-token/"):
+        file = Path(launched.get())
+        assert "dummy-token" not in str(file) and file.stat().st_mode & 0o077 == 0
+        assert 'url=http://127.0.0.1:8000/dummy-token/"' in file.read_text()
+    assert not file.exists()
 
 
 @pytest.mark.parametrize(
