@@ -37,5 +37,6 @@ class ActionModule(HostAction):
         state = answer.pop("state", None)
         result.update(answer)
         if state is not None:
+            result["system"] = state.get("system")  # for sections/inputs.py
             known.save({**state, "key": key} if state else {})
         return result

@@ -17,6 +17,9 @@ from typing import Any
 from . import accounts, dpkg, systemd
 from .placing import names_in
 
+# The facts that plays gather change only with these: after an upgrade of Debian, or a boot.
+SYSTEM = (Path("/etc/os-release"), Path("/proc/sys/kernel/random/boot_id"))
+
 
 def digest(content: bytes, key: str) -> str:
     """Return a hash of a file's content; without the key it tells nothing about a secret."""
@@ -53,7 +56,7 @@ def _names(number: int, find: Callable[[], str]) -> list[str]:
 
 
 def read(paths: list[str], units: list[str], key: str) -> dict[str, Any]:
-    """Return the state of these paths and units, all installed packages, users and groups."""
+    """Return the state of these paths and units, all installed packages, users and groups, and a hash of `SYSTEM`."""
     try:
         found = systemd.show(units)
     except systemd.UnitError:
@@ -63,5 +66,6 @@ def read(paths: list[str], units: list[str], key: str) -> dict[str, Any]:
         "paths": {path: describe(path, key) for path in paths},
         "units": {name: asdict(unit) for name, unit in found.items()},
         "packages": dpkg.installed([]),
+        "system": digest(b"".join(path.read_bytes() for path in SYSTEM if path.exists()), ""),
         **accounts.read(),
     }

@@ -30,12 +30,13 @@ LONGEST_PATH = 1024
 
 @dataclass(frozen=True)
 class Reads:
-    """What a section reads: keys of `platform` and of the host's own view, other variables, and the releases."""
+    """What a section reads: keys of `platform` and of the host's own view, other variables, releases and facts."""
 
     keys: frozenset[str]
     view_keys: frozenset[str]
     variables: frozenset[str]
     releases: bool
+    facts: bool
 
 
 def reads(section: str) -> Reads:
@@ -57,7 +58,8 @@ def reads(section: str) -> Reads:
         variables |= set(re.findall(rf"\b{role}_\w+(?=:)", described + defaults))
     view_keys = re.findall(rf"{re.escape(OWN_VIEW)}\.(\w+)", text)
     keys = re.findall(r"(?<![\w.])platform\.(\w+)", text.replace(f"{OWN_VIEW}.", ""))
-    return Reads(frozenset(keys), frozenset(view_keys), frozenset(variables), "service_built" in text)
+    facts = "gather_facts: true" in text
+    return Reads(frozenset(keys), frozenset(view_keys), frozenset(variables), "service_built" in text, facts)
 
 
 def fingerprint(found: Reads, host: str, variable: Callable[[str], Any], common: str) -> str:
@@ -73,6 +75,7 @@ def fingerprint(found: Reads, host: str, variable: Callable[[str], Any], common:
         "variables": own,
         "groups": {name: variable("groups").get(name) for name in GROUPS},
         "releases": [built.get("releases"), built.get("rolled_back")],
+        "system": variable("host_state").get("system") if found.facts else None,
     }
     bases = [
         Path(str(variable(name) or ".")) for name in ("platform_project_dir", "inventory_dir", "playbook_dir")

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.tandem.platform.plugins.module_utils.host import state
 from ansible_collections.tandem.platform.plugins.plugin_utils.sections import inputs, records
 
 from tests.unit.plugins.test_channel import remote
@@ -26,8 +27,8 @@ PLAYS = """
 MORE = """
     - tandem.platform.find_paths: {patterns: ["{{ folder }}/found*"]}
     - ansible.builtin.debug: {msg: a notice}
-    - ansible.builtin.raw: "true"
-      changed_when: false
+    # As the role vip does. Like each module of others, it leaves no record.
+    - ansible.builtin.setup: {gather_subset: ["!all", "!min"]}
       when: platform.command | default(false)
 """
 
@@ -83,6 +84,7 @@ def test_what_differs_on_a_host_is_found_and_repaired(site):
     before = len(site.player.calls())
     assert site.run() == ""
     assert site.player.kinds()[before:] == ["channel", "channel"]
+    assert site.played.results["one"]["Read the state of files, units and packages"]["system"]
     assert "one: a notice" in site.played.output and "two: a notice" in site.played.output
     (site.folder / "postgres-two").write_text("edited")
     assert [site.run("--check"), site.run(), site.run()] == ["postgres*", "postgres*", ""]
@@ -99,6 +101,18 @@ def test_an_input_runs_the_sections_that_read_it(site):
     assert site.run() == "brokers"
     site.values["command"] = True
     assert [site.run(), site.run()] == ["postgres", "postgres"]
+
+
+def test_another_system_is_an_input_of_the_sections_that_gather_facts(tmp_path, monkeypatch):
+    monkeypatch.setattr(state, "SYSTEM", [tmp_path / "os-release"])
+
+    def fingerprint(section, version):
+        (tmp_path / "os-release").write_text(version)
+        values = {"platform": {"views": {"one": {}}}, "groups": {}, "host_state": state.read([], [], "key")}
+        return inputs.fingerprint(inputs.reads(section), "one", values.get, "")
+
+    assert fingerprint("hosts", "13") == fingerprint("hosts", "13") != fingerprint("hosts", "14")
+    assert fingerprint("postgres", "13") == fingerprint("postgres", "14")
 
 
 def test_any_doubt_runs_all(site):
@@ -141,6 +155,8 @@ def test_each_play_of_the_real_site_is_in_the_section_that_has_begun():
             begun.append(play)
         elif begun and not play["hosts"].endswith(f"!settled_{begun[-1]}"):
             others.append(play["name"])
+        # Otherwise, it gathers facts that are no input.
+        assert isinstance(play, str) or "gather_facts" in play, play["name"]
     assert tuple(begun) == inputs.SECTIONS
     assert others == [
         "Refuse connections that no service needs any more",
@@ -153,6 +169,7 @@ def test_a_route_is_no_input_of_the_databases():
     assert {"postgres_parameters", "pgbackrest_time"} <= inputs.reads("postgres").variables
     assert [name for name in inputs.SECTIONS if "views" in inputs.reads(name).keys] == ["services"]
     assert [name for name in inputs.SECTIONS if inputs.reads(name).releases] == ["services"]
+    assert [name for name in inputs.SECTIONS if inputs.reads(name).facts] == ["hosts"]
 
 
 def test_roles_and_plays_read_the_derived_values_only_in_ways_that_are_found():
