@@ -27,6 +27,11 @@ def test_the_packages(case, variables, packages, has_loki):
     assert bool(views["logs"]["lokis"]) is has_loki
 
 
+def test_the_key_of_grafana_is_the_one_that_its_manual_names(case):
+    case.platform["platform_grafana"] = True
+    assert case.platform_views["grafana_repository"]["key_url"] == "https://apt.grafana.com/gpg-full.key"
+
+
 def test_a_mirror_and_a_fingerprint_as_gpg_prints_it(case):
     case.platform["platform_grafana"] = {
         "url": "http://mirror.example.org/grafana/",

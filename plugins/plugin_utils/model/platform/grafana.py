@@ -16,7 +16,8 @@ from ..schema import Strict, wrong
 from .apt_repositories import AptRepository, Uri
 
 NAME = "grafana"
-# Published at https://apt.grafana.com; the key is in use since August 2023.
+URL = "https://apt.grafana.com"
+# Published there; the key is in use since August 2023.
 FINGERPRINT = "B53AE77BADB630A683046005963FA27710458545"
 
 
@@ -37,9 +38,7 @@ class Grafana(Strict):
             "VictoriaLogs."
         ),
     ] = False
-    url: Annotated[Uri, Field(description="The repository, or a mirror. Its key is `gpg.key` below it.")] = (
-        "https://apt.grafana.com"
-    )
+    url: Annotated[Uri, Field(description="The repository, or a mirror with the key as `gpg.key`.")] = URL
     fingerprint: Annotated[
         str,
         AfterValidator(_fingerprint),
@@ -97,8 +96,10 @@ def repository_view(grafana: Grafana, store: str) -> dict[str, Any]:
         "origin": None,
         "hosts": [urlsplit(grafana.url).hostname],
     }
+    url = grafana.url.rstrip("/")
     return {
         "source": source,
-        "key_url": f"{grafana.url.rstrip('/')}/gpg.key",
+        # Grafana's manual names the file with all its keys.
+        "key_url": f"{url}/gpg-full.key" if url == URL else f"{url}/gpg.key",
         "fingerprint": grafana.fingerprint,
     }
