@@ -1,15 +1,19 @@
 ---
+- name: Find the instances that have data
+  tandem.platform.find_paths:
+    patterns: ["{{ __redis_data }}/*"]
+  register: __redis_found
+
+- name: Show them
+  ansible.builtin.debug:
+    msg: "Redis has the data of: {{ __redis_found.paths | map('basename') | sort | join(', ') | default('none', true) }}."
+
 - name: Check the confirmation
   ansible.builtin.assert:
     that: component_confirmed
     fail_msg: This deletes the data of all instances of Redis. Add -e confirm=redis. Nothing was changed.
     quiet: true
   run_once: true
-
-- name: Find the instances that have data
-  tandem.platform.find_paths:
-    patterns: ["{{ __redis_data }}/*"]
-  register: __redis_found
 
 - name: Delete their data
   ansible.builtin.include_tasks: delete.yml
