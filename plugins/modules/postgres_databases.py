@@ -35,6 +35,7 @@ description:
     owner's tables. Both can log in, with passwords that are compared and set as SCRAM verifiers only. No other role may
     connect.
   - Init scripts run once, as the owner, each in one transaction together with its record (schema C(tandem)).
+    One that is empty, or a dump without its end, is refused.
   - Each database also has the tables for the leases of timers; the runtime role may use them.
   - Extensions are created before the init scripts. Nobody needs to be a superuser for them.
   - Nothing is ever removed. Databases that are not listed are reported with the command that would remove them.
@@ -252,16 +253,20 @@ class Databases:
         done = dict(host.query(inside, "select name, sha256 from tandem.init_scripts")) if noted else {}
         todo, changed = databases.script_plan(done, paths, scripts)
         for changed_name in changed:
+            state = "was empty when" if done[changed_name] == databases.digest("") else "changed since"
             self.module.warn(
-                f"init script {changed_name} changed since it ran in {database}; it is not run again"
+                f"init script {changed_name} {state} it ran in {database}; "
+                "it is not run again. To run it, rename it (docs/how-to/postgres.md#load-a-dump)"
             )
+        for path in todo:
+            init_scripts.check(database, databases.base(path), scripts[path])
         for path in todo:
             self.changes.append(f"init script {databases.base(path)} in {database}")
             if not self.module.check_mode:
                 for statement in databases.note_statements(owner):
                     host.query(inside, statement)
                 target = init_scripts.Target(database, owner, runtime, self.module.params["port"])
-                init_scripts.run(target, databases.base(path), scripts[path], self.module.warn)
+                init_scripts.run(target, databases.base(path), scripts[path])
 
 
 def takes_writes(module: AnsibleModule) -> bool | None:

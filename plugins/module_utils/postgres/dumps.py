@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import base64
 import codecs
+import gzip
+import io
 import re
 import zlib
 from collections.abc import Iterable, Iterator
@@ -14,12 +16,18 @@ from contextlib import suppress
 # Options of modules are text. Other content follows this prefix, with which no SQL begins.
 BINARY = "data:application/octet-stream;base64,"
 START_BYTES = 4096  # enough to recognize a format
+CHECKED_BYTES = 16 * 1024**2  # larger files are checked when they are loaded
 GZIP = b"\x1f\x8b"
 UTF16 = (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
 ARCHIVE = re.compile(rb"PGDMP|toc\.dat\0")  # the formats custom and tar
 HEADER = re.compile(rb"^-- PostgreSQL database dump(\r?)$", re.MULTILINE)
 END = b"-- PostgreSQL database dump complete"
 
+EMPTY = ("is empty", "write it again, and check that pg_dump succeeds; or remove it from `init`")
+CUT_OFF = (
+    "is incomplete: it lacks the last lines that pg_dump writes",
+    f"write or copy it again. If it is shortened on purpose, add the line  {END.decode()}",
+)
 UNPACK = "unpack it; only gzip is read"
 CONVERT = "convert it into a dump of Postgres, for example with pgloader"
 # How a file begins, what it is, and the fix.
@@ -46,7 +54,7 @@ NAME = rb'(?:"(?:[^"]|"")+"|[^\s",;]+)'
 OF_OLD_SERVER = re.compile(
     rb"ALTER .* OWNER TO " + NAME + rb";|(?:RE)?SET SESSION AUTHORIZATION\b.*|SET default_tablespace .*"
     rb"|(?:CREATE|ALTER|DROP|COMMENT ON) DATABASE .*|ALTER ROLE .* IN DATABASE .*|\\connect .*"
-    rb'|COMMENT ON EXTENSION .*|(?:GRANT|REVOKE) .* ON (?:DATABASE|SCHEMA "?public"?) .*'
+    rb'|(?:COMMENT ON|DROP) EXTENSION .*|(?:GRANT|REVOKE) .* ON (?:DATABASE|SCHEMA "?public"?) .*'
     # Around large objects; the whole file is one transaction.
     rb"|BEGIN;|COMMIT;",
     re.DOTALL,
@@ -93,14 +101,39 @@ def to_bytes(text: str) -> bytes:
 
 def other_format(start: bytes) -> tuple[str, str] | None:
     """Return what a file with this beginning is, and the fix; None if it can be SQL or a dump of a database."""
-    if start.startswith(GZIP):
-        with suppress(zlib.error):
-            start = zlib.decompressobj(wbits=31).decompress(start, START_BYTES)
+    start = _unpacked(start, START_BYTES)
     text = start.decode("utf-16", "ignore").encode() if start.startswith(UTF16) else b""
     for pattern, what, fix in OTHER_FORMATS:
         if re.match(pattern, start.removeprefix(codecs.BOM_UTF8)) or re.match(pattern, text):
             return what, fix
     return None
+
+
+def lacking(start: bytes, size: int) -> tuple[str, str] | None:
+    """Return `EMPTY` or `CUT_OFF` for what a failed pg_dump leaves behind, else None.
+
+    `start`: the first `size` bytes of a file. None also if more is needed to tell, or pg_restore.
+    """
+    content = _unpacked(start, size)
+    if size in (len(start), len(content)):
+        return None
+    if content.startswith(UTF16):
+        content = content.decode("utf-16", "ignore").encode()
+    if not content.removeprefix(codecs.BOM_UTF8).strip(b" \t\r\n\0"):
+        return EMPTY
+    is_plain = not ARCHIVE.match(content) and HEADER.search(content, 0, START_BYTES)
+    return CUT_OFF if is_plain and b"\n" + END not in content else None
+
+
+def _unpacked(start: bytes, size: int) -> bytes:
+    """Return up to `size` bytes of the content of a file that may be packed with gzip, and cut off."""
+    if not start.startswith(GZIP):
+        return start
+    content = bytearray()
+    with suppress(EOFError, zlib.error, gzip.BadGzipFile), gzip.GzipFile(fileobj=io.BytesIO(start)) as file:
+        while part := file.read1(size - len(content)):
+            content += part
+    return bytes(content)
 
 
 def adapted(lines: Iterable[bytes], owner: str, runtime: str, is_empty: bool) -> Iterator[bytes]:

@@ -11,7 +11,6 @@ import shutil
 import subprocess
 import tempfile
 import zlib
-from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -37,7 +36,13 @@ class Target:
     port: int
 
 
-def run(target: Target, name: str, script: str, warn: Callable[[str], None]) -> None:
+def check(database: str, name: str, script: str) -> None:
+    """Raise `host.HostError` if a file can be seen to lack its content without unpacking all of it."""
+    if found := dumps.lacking(dumps.to_bytes(script)[: dumps.CHECKED_BYTES], dumps.CHECKED_BYTES):
+        raise host.HostError(f"init script {name} of {database} {'. Next: '.join(found)}")
+
+
+def run(target: Target, name: str, script: str) -> None:
     """Run one file and note it, in one transaction. `script`: see `dumps.to_text`. Raises `host.HostError`.
 
     With psql, since scripts may use its commands. The session is the owner's. With `set role` in a session of the
@@ -49,7 +54,6 @@ def run(target: Target, name: str, script: str, warn: Callable[[str], None]) -> 
         try:
             _write_sql(first, dumps.to_bytes(script), target)
             second.write_text(databases.NOTE_SQL, encoding="utf-8")
-            is_cut = _lacks_end(first)
         except dumps.Unreadable as error:
             raise host.HostError(f"init script {name} of {target.database} {error}") from None
         except OSError as error:
@@ -67,10 +71,6 @@ def run(target: Target, name: str, script: str, warn: Callable[[str], None]) -> 
         )
         raise host.HostError(
             f"init script {name} failed in {target.database}, nothing of it stays:\n{said}{fix}"
-        )
-    if is_cut:
-        warn(
-            f"init script {name} lacks the last lines that pg_dump writes. Check that {target.database} has all data"
         )
 
 
@@ -96,6 +96,8 @@ def _write_sql(path: Path, content: bytes, target: Target) -> None:
     if (start := _start(path)).startswith((*dumps.UTF16, codecs.BOM_UTF8)):
         _from_windows(path, other, "utf-16" if start.startswith(dumps.UTF16) else "utf-8-sig")
         other.replace(path)
+    if found := dumps.CUT_OFF if _lacks_end(path) else dumps.lacking(_start(path), dumps.START_BYTES):
+        raise dumps.Unreadable(". Next: ".join(found))
     if header := dumps.HEADER.search(_start(path)):
         connection = host.connect(host.local_dsn(target.port, target.database), 60_000)
         is_empty = host.query(connection, EMPTY_SQL, {"owner": target.owner})[0][0]

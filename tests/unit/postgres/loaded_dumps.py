@@ -6,7 +6,7 @@ import subprocess
 from pathlib import Path
 from types import SimpleNamespace
 
-from ansible_collections.tandem.platform.plugins.module_utils.postgres import dumps, host
+from ansible_collections.tandem.platform.plugins.module_utils.postgres import databases, dumps, host
 from ansible_collections.tandem.platform.plugins.modules.postgres_databases import Databases
 
 DATA = Path("/tmp/data")
@@ -66,15 +66,21 @@ def load(*contents, question=READ):
     """Return what a new database has after two deployments, or the error of the first one."""
     sql("drop database if exists web with (force)")
     try:
-        first = deploy(*contents)
+        deploy(*contents)
     except host.HostError as error:
         left = "select (select count(*) from tandem.init_scripts) + count(*) from pg_tables where tablename = 'note'"
         return {"error": str(error), "left": sql(left, "web")[0][0]}
-    return {
-        "rows": sql(question, "web"),
-        "warned": any("lacks" in line for line in first),
-        "again": deploy(*contents),
-    }
+    return {"rows": sql(question, "web"), "again": deploy(*contents)}
+
+
+def after_an_empty_one(right, cleaning):
+    """Return what happens in a database that has recorded an empty file, and whose service has created its table."""
+    load(question="select 1")
+    sql(f"insert into tandem.init_scripts (name, sha256) values ('0.dump', '{databases.digest('')}')", "web")
+    sql("set role web_owner; create table public.note (id serial primary key)", "web")
+    said = [deploy(b""), deploy(right)]
+    deploy(b"", cleaning)
+    return {"said": said, "rows": sql("select text from public.note", "web")}
 
 
 def old_dumps():
@@ -93,6 +99,7 @@ def old_dumps():
     }
     sql("create schema audit; grant usage on schema audit to web, reports", "old")
     found["grants"] = dump("old", "--schema=audit")
+    found["cleaning"] = dump("old", "--clean", "--if-exists")
     found["all"] = dump(program="pg_dumpall")
     sql("drop database old")
     sql('drop role olduser, reports, "Odd; name"')
@@ -108,6 +115,7 @@ def main():
     sql("create role pgautofailover_monitor login")
     files = old_dumps()
     plain, custom, grants = files["-Fp"], files["-Fc"], files.pop("grants")
+    cleaning = files.pop("cleaning")
     windows = plain.decode().replace("\n", "\r\n")
     files |= {
         "custom with gzip": gzip.compress(custom),
@@ -121,11 +129,21 @@ def main():
         "script": b"create table note (); grant select on note to reports;",
         "appended": plain + b"GRANT SELECT ON TABLE public.note TO reports;",
         "cut between statements": plain[: plain.rindex(b"ALTER TABLE ONLY")],
+        "cut before gzip": gzip.compress(plain[: plain.rindex(b"ALTER TABLE ONLY")]),
+        "cut and large": plain[: plain.rindex(b"ALTER TABLE ONLY")]
+        + b"--"
+        + b" " * dumps.CHECKED_BYTES
+        + b"-",
+        "custom without data": custom[: custom.rindex(b"x\x9c")],
+        "empty": b"",
+        "empty gzip": gzip.compress(b""),
         "extension": plain.replace(b"citext WITH", b"pg_stat_statements WITH"),
     }
     results = {name: load(content) for name, content in files.items()}
     results["grants"] = load(grants, question="select has_schema_privilege('web', 'audit', 'usage')")
     replacing = b"-- PostgreSQL database dump\nDROP TABLE public.a;\nCREATE TABLE public.a AS SELECT 2;\n"
+    replacing += dumps.END
+    results["after an empty one"] = after_an_empty_one(custom, cleaning)
     results["replaced"] = load(b"create table a as select 1;", replacing, question="table public.a")
     print(json.dumps({"text": TEXT, **results}))
 

@@ -41,14 +41,20 @@ def results(tmp_path_factory):
 )
 def test_a_dump_is_loaded_once_for_the_roles_of_the_service(results, name):
     text = results["text"]
-    assert results[name] == {"rows": [[text, text, text, 1, "web_owner", True]], "warned": False, "again": []}
+    assert results[name] == {"rows": [[text, text, text, 1, "web_owner", True]], "again": []}
 
 
 @pytest.mark.parametrize(
     ("name", "cause"),
     [
         ("cut in rows", "is incomplete"),
-        ("cut gzip", "can't be unpacked"),
+        ("cut between statements", "is incomplete"),
+        ("cut before gzip", "is incomplete"),
+        ("cut and large", "is incomplete"),
+        ("empty", "is empty"),
+        ("empty gzip", "is empty"),
+        ("custom without data", "pg_restore: error"),
+        ("cut gzip", "it again"),
         ("cut custom", "pg_restore: error"),
         ("custom by PowerShell", "pg_dump --file"),
         ("all", "pg_dumpall"),
@@ -62,8 +68,11 @@ def test_a_failure_names_the_cause_and_leaves_nothing(results, name, cause):
     assert results[name]["left"] == 0
 
 
-def test_a_dump_without_its_end_gets_a_warning(results):
-    assert results["cut between statements"]["warned"]
+def test_an_empty_file_that_was_recorded_stops_nothing_and_the_right_dump_loads_under_another_name(results):
+    found = results["after an empty one"]
+    unchanged, (warning,) = found["said"]
+    assert unchanged == [] and "was empty" in warning and "rename it" in warning
+    assert found["rows"] == [[results["text"]]]
 
 
 def test_privileges_of_the_service_stay(results):
@@ -87,10 +96,20 @@ def test_the_lookup_passes_on_any_file_and_scripts_keep_their_checksums(tmp_path
     assert dumps.to_bytes(json.loads(json.dumps(dump))) == files[tmp_path / "b.dump"]
 
 
-def problems(content):
+def derived(content, name="users.dump", secrets=()):
     case = Case()
-    case.files[f"{PROJECT}/sql/users.sql"] = content.decode(errors="surrogateescape")
-    return [str(problem) for problem in case.derive().problems]
+    case.services["users"]["database"]["init"] = [name]
+    case.files[f"{PROJECT}/{name}"] = content.decode(errors="surrogateescape")
+    case.files |= {f"{case.platform['platform_secrets_dir']}/{secret}": "" for secret in secrets}
+    return case.derive()
+
+
+def problems(*file):
+    return [str(problem) for problem in derived(*file).problems]
+
+
+CUT = b"--\n-- PostgreSQL database dump\n--\n" + b"SELECT 1;\n" * 1000
+WHOLE = CUT + b"--\n-- PostgreSQL database dump complete\n--\n\n\\unrestrict key\n"
 
 
 @pytest.mark.parametrize(
@@ -104,16 +123,45 @@ def problems(content):
         (b"\x28\xb5\x2f\xfd", "zstd"),
         (b"version https://git-lfs.github.com/spec/v1\n", "git lfs pull"),
         ("PGDMP\x01".encode("utf-16"), "PowerShell"),
+        *((empty, "is empty") for empty in (b"", b"\r\n", b"\xff\xfe", b"\xef\xbb\xbf", b"\0" * 512)),
+        (gzip.compress(b"", mtime=0), "is empty"),
+        (CUT, "is incomplete"),
+        (CUT.decode().encode("utf-16"), "is incomplete"),
+        (gzip.compress(CUT, mtime=0), "is incomplete"),
+        (gzip.compress(WHOLE, mtime=0)[:-40], "is incomplete"),
     ],
+    ids=lambda value: value if isinstance(value, str) else "",
 )
 def test_the_validation_refuses_what_can_not_be_loaded(content, cause):
     (problem,) = problems(content)
     assert problem.startswith("services.users.database.init[0]: ") and cause in problem
 
 
-@pytest.mark.parametrize("content", [b"", b"PGDMP\x01\x10\0", gzip.compress(b"select 1;", mtime=0)])
-def test_the_validation_accepts_dumps(content):
-    assert problems(content) == []
+def test_the_validation_accepts_dumps():
+    in_parts = b"".join(map(gzip.compress, (b"", CUT, WHOLE.removeprefix(CUT))))
+    large = CUT + b" " * dumps.CHECKED_BYTES + WHOLE.removeprefix(CUT)
+    for content in (
+        b"-- later",
+        b"PGDMP\x01\x10\0",
+        WHOLE + CUT[40:],
+        in_parts,
+        large,
+        gzip.compress(large, 1),
+    ):
+        assert problems(content) == []
+
+
+@pytest.mark.parametrize(
+    ("name", "secrets", "is_refused"),
+    [
+        ("users.dump", [".platform.json", "postgres/users_owner"], False),
+        ("users.sql", [], False),  # a new checkout
+        ("users.sql", [".platform.json"], True),
+    ],
+)
+def test_an_empty_file_that_may_have_run_gets_a_warning(name, secrets, is_refused):
+    found = derived(b"", name, secrets)
+    assert bool(found.problems) == is_refused != any("is empty" in text for text in found.warnings)
 
 
 def test_the_validation_refuses_the_directory_format():

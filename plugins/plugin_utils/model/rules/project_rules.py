@@ -12,6 +12,7 @@ from ...problems import Report, did_you_mean, shown
 from ...releases.locking import MAKE_LOCK
 from ..catalog.entries import Catalog
 from ..catalog.service import PYTHON, Service, source_kind
+from ..catalog.service_names import owner_role
 from ..project_files import ProjectFiles, absolute
 from .app_file_rules import AppFolder, check_app_folder
 from .environment_rules import check_values
@@ -20,7 +21,9 @@ from .reading import STAND_INS
 from .static_site_rules import check_site_folder
 
 
-def check_files(catalog: Catalog, project_dir: str, files: ProjectFiles, report: Report) -> None:
+def check_files(
+    catalog: Catalog, project_dir: str, files: ProjectFiles, report: Report, secrets_dir: str
+) -> None:
     """Refuse apps, environment files and init scripts that the project does not have."""
     for name, service in catalog.entries.items():
         _check_app(name, service, catalog, project_dir, files, report)
@@ -30,6 +33,7 @@ def check_files(catalog: Catalog, project_dir: str, files: ProjectFiles, report:
         for target, path in service.files.items():
             _check_added(catalog.where(name, "files", target), path, project_dir, files, report)
         _check_init(name, service, catalog, project_dir, files, report)
+        _check_complete(name, service, catalog, project_dir, secrets_dir, files, report)
 
 
 def _check_app(
@@ -94,6 +98,32 @@ def _check_format(where: str, path: str, full: str, files: ProjectFiles, report:
         )
     elif found := dumps.other_format(files.start(full, dumps.START_BYTES)):
         report.refuse(where, f"{shown(path)} {found[0]}", found[1])
+
+
+def _check_complete(
+    name: str,
+    service: Service,
+    catalog: Catalog,
+    project_dir: str,
+    secrets_dir: str,
+    files: ProjectFiles,
+    report: Report,
+) -> None:
+    """Refuse what a failed pg_dump leaves behind. If the database may have run the file before, the primary decides."""
+    if not service.database:
+        return
+    store = partial(absolute, secrets_dir)
+    is_deployed = files.exists(store(f"postgres/{owner_role(service.database.name or name)}"))
+    for number, path in enumerate(service.database.init):
+        where, full = catalog.where(name, "database", "init", number), absolute(project_dir, path)
+        start = files.start(full, dumps.CHECKED_BYTES)
+        is_file = start or (files.text(full) == "" and not files.names(full))
+        if found := is_file and dumps.lacking(start, dumps.CHECKED_BYTES):
+            # A new checkout is validated again when it has the secrets. An empty SQL file may be on purpose.
+            if is_deployed or (path.endswith(".sql") and not files.exists(store(".platform.json"))):
+                report.warn(f"{where}: {shown(path)} {found[0]}; no deployment loads it. Next: {found[1]}")
+            else:
+                report.refuse(where, f"{shown(path)} {found[0]}", found[1])
 
 
 def _is_there(where: str, path: str, project_dir: str, files: ProjectFiles, report: Report) -> bool:
