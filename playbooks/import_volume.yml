@@ -1,14 +1,16 @@
 ---
 # Unpacks a tar archive into an empty volume on each of its hosts, also before the first deployment:
 #   ansible-playbook tandem.platform.import_volume -e volume=orders:/uploads -e file=uploads.tar
+# No volume changes before all hosts have unpacked the archive. If it fails, run it again.
 - name: Validate the inventory and derive what every host needs
   import_playbook: validate.yml
 
-- name: Exclude hosts that do not answer
-  import_playbook: plays/reach.yml
-
-- name: Compare the hosts with the secret store
-  import_playbook: plays/compare.yml
+- name: Connect to the hosts
+  import_playbook: plays/enter.yml
+  vars:
+    tandem_access: change
+    lock_what: "importing {{ volume | default('a volume') }}"
+    review_services: "{{ (volume | default('')).partition(':')[0] }}"
 
 - name: Import the files of a volume
   hosts: platform:!unreachable
@@ -34,43 +36,5 @@
       run_once: true
 
     - name: Import the files
+      ansible.builtin.include_tasks: tasks/import_volume.yml
       when: inventory_hostname in found.hosts
-      block:
-        - name: Look for files in the volume
-          ansible.builtin.find:
-            paths: "{{ [found.folder] }}"
-            file_type: any
-            hidden: true
-            excludes: [lost+found]
-            limit: 1
-          register: present
-
-        - name: Check that the volume is empty
-          ansible.builtin.assert:
-            that: present.matched == 0
-            fail_msg: "{{ found.folder }} has files. Nothing was changed. Next: move them away, or leave this host out with --limit"
-            quiet: true
-
-        - name: Create the Unix user of the service
-          ansible.builtin.user:
-            name: "{{ found.user }}"
-            system: true
-            create_home: false
-            shell: /usr/sbin/nologin
-
-        - name: Create the folder
-          ansible.builtin.file:
-            path: "{{ found.folder }}"
-            state: directory
-            owner: "{{ found.user }}"
-            group: "{{ found.user }}"
-            mode: o=
-
-        - name: Unpack the archive
-          ansible.builtin.unarchive:
-            src: "{{ file }}"
-            dest: "{{ found.folder }}"
-            owner: "{{ found.user }}"
-            group: "{{ found.user }}"
-            mode: o=
-          when: not ansible_check_mode

@@ -11,7 +11,7 @@ from tandem_cli.commands.common import (
     examples,
     playbook_options,
 )
-from tandem_cli.runner.running import as_text, run
+from tandem_cli.runner.running import run
 
 
 @click.group(cls=Group, epilog=examples("volume import web:/uploads uploads.tar"))
@@ -26,6 +26,7 @@ def volume() -> None:
 def import_files(name: str, archive: str, **options: Any) -> None:
     """Unpack a tar archive into an empty volume, on each of its hosts.
 
-    PATH is the volume's folder on the hosts, or in the service. It also works before the first deployment.
+    PATH is the volume's folder on the hosts, or in the service. It also works before the first deployment. After
+    an error, the volume is as it was: run it again.
     """
-    run("import_volume", options, volume=as_text(name), file=as_text(archive))
+    run("import_volume", options, volume=name, file=archive)
