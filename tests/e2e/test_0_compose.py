@@ -1,4 +1,4 @@
-"""A Compose project moves to a bare host with the commands that `tandem new --compose` prints.
+"""A Compose project moves to a bare host with the script that `tandem new --compose` writes.
 
 The lab has no Docker. Postgres and Valkey run on `world` instead, and a script in the place of `docker` leads there.
 """
@@ -27,11 +27,13 @@ DOCKER = """#!/bin/sh
 set -eu
 test -f "$COMPOSE_FILE"
 case "$*" in
-  "compose stop web worker scheduler") ;;
-  "compose exec -T db "*) shift 4; ssh {old} sudo -u postgres "$@" ;;
-  "compose exec queue "*) shift 3; ssh {old} "$@" ;;
-  "compose cp queue:/data/dump.rdb "*) ssh {old} sudo cat /var/lib/valkey/dump.rdb >"$4" ;;
-  "compose cp "*:/app/uploads/.*) mkdir "$4"; printf 'of the volume' >"$4/upload" ;;
+  "compose ps "*) printf 'db\\nqueue\\n'; test -e "$HOME/stopped" || echo web ;;
+  "compose stop web worker scheduler") touch "$HOME/stopped" ;;
+  "compose exec -T db pg_dump "*) shift 4; ssh -n {old} sudo -u postgres "$@" | head -c "${{DUMP_BYTES:-1G}}" ;;
+  "compose exec -T db pg_restore "*) shift 4; ssh {old} sudo -u postgres "$@" ;;
+  "compose exec -T queue "*) shift 4; ssh -n {old} "$@" ;;
+  "compose cp queue:/data/dump.rdb "*) ssh -n {old} sudo cat /var/lib/valkey/dump.rdb >"$4" ;;
+  "compose cp "*":/app/uploads/. -") tar -cf - -C "$HOME/uploads" . ;;
   *) exit 2 ;;
 esac
 """
@@ -45,6 +47,8 @@ def user(lab, tmp_path_factory):
     with first_platform(lab, tmp_path_factory.mktemp("c"), old) as user:
         (user.home / "bin/docker").write_text(DOCKER.format(old=f"{env['ssh']['user']}@{old}"))
         (user.home / "bin/docker").chmod(0o755)
+        (user.home / "uploads").mkdir()
+        (user.home / "uploads/upload").write_text("of the volume")
         (user.home / "storage.conf").write_text(
             f'[storage]\ndriver = "overlay"\ngraphroot = "{user.home}/graph"\nrunroot = "{user.home}/run"\n'
         )
@@ -55,13 +59,17 @@ def user(lab, tmp_path_factory):
     lab.reset("world")
 
 
-def test_the_printed_commands_move_the_data(lab, user):
+def test_the_script_moves_the_data(lab, user):
     shown = user.tandem("new", ".", "--compose", "../notes").shown
     print(shown)
-    assert "Before you deploy" not in shown
-    commands = shown.partition("instead of the first deployment:\n")[2].partition("\n\n")[0]
-    (user.home / "move").write_text(f"export LC_ALL=C.UTF-8\n{commands}\n")
-    user.converse(f"bash -e {user.home}/move", {"Continue?": "y"})
+    assert "Before you deploy" not in shown and "sh move-web.sh" in shown
+    cut = user.run("env", "DUMP_BYTES=900", "sh", "move-web.sh", check=False).shown
+    assert "pg_restore: error" in cut and not list(user.home.glob(".local/state/tandem/moves/**/*.dump")), cut
+    user.converse("sh move-web.sh", {"Continue?": "y"})
+    assert "Nothing was changed" in user.run("sh", "move-web.sh").shown
+    assert (
+        (user.folder / "inventory/.secrets/services/web/secret_key").read_text().startswith("$ANSIBLE_VAULT")
+    )
     client, deadline = browser(lab, user, NAME), time.monotonic() + 60
     expected = [["of Postgres", "of the volume"], "{{ notes }}", "the key of the old server"]
     while (found := client.ask("GET", "/").json()) != expected:
@@ -70,11 +78,18 @@ def test_the_printed_commands_move_the_data(lab, user):
 
 
 def test_the_next_deployments_need_no_dump(lab, user):
-    (user.folder / "web.dump").unlink()
     user.tandem("deploy")
     again = user.tandem("deploy")
     assert not again.hosts_changed, again.changed_tasks()
     assert len(browser(lab, user, NAME).ask("GET", "/").json()[0]) == 2
+
+
+def test_an_import_can_be_repeated(lab, user):
+    user.run("tar", "-cf", "../uploads.tar", "-C", "../uploads", ".")
+    assert not user.tandem("volume", "import", "web:/app/uploads", "../uploads.tar").hosts_changed
+    lab.run(EDGES[0], ["find", "/srv/web-uploads", "-mindepth", "1", "-delete"], check=True)
+    user.tandem("volume", "import", "web:/app/uploads", "../uploads.tar")
+    assert "of the volume" in user.tandem("run", "web", "cat", "/app/uploads/upload").shown
 
 
 def test_the_scheduler_has_its_lease(lab, user):

@@ -20,7 +20,7 @@ from tandem_cli.commands.common import (
     has_terminal,
 )
 from tandem_cli.runner import collection
-from tandem_cli.runner.running import execute
+from tandem_cli.runner.running import execute, folder_problem
 from tandem_cli.scaffold import catalog
 from tandem_cli.scaffold.addressing import address_variables, private_network
 from tandem_cli.scaffold.application import Application, NotLocked, NotReady
@@ -267,8 +267,11 @@ def examine(folder: Path, options: dict[str, Any]) -> int:
 def check(folder: Path, servers: Mapping[str, Server | None], compose: Import | None = None) -> None:
     """Validate the inventory, and examine the servers that were named, if they answer. Exits if it is invalid.
 
-    Between the two, it stores the secrets of a Compose project, and says what is left out of it.
+    Between the two, it stores the secrets of a Compose project, and says what is left out of it. It writes nothing
+    to hosts.
     """
+    if problem := folder_problem(folder):
+        click.echo(problem, err=True)
     options = {
         "inventory": [str(folder / "inventory")],
         "check": False,
@@ -279,9 +282,7 @@ def check(folder: Path, servers: Mapping[str, Server | None], compose: Import | 
     code = execute("validate", options, plays=False)
     if compose:
         with in_project(folder) as inventory:
-            code = code or compose.store_secrets(
-                {**options, "inventory": [str(inventory)]}, inventory / ".secrets"
-            )
+            code = code or compose.store_secrets({**options, "inventory": [str(inventory)]})
         click.echo(compose.report())
     if code:
         click.echo("Next: correct this, then run the same command again", err=True)
@@ -443,6 +444,8 @@ def new(
         else:
             write_files(folder)
         add_to_catalog(folder, applications, hostname or "", compose)
+        if compose:
+            compose.write_script()
     except OSError as error:
         raise click.ClickException(f"{error.filename}: {error.strerror}") from None
     check(folder, servers, compose)

@@ -58,6 +58,7 @@ def test_workers_become_parts_and_servers_those_of_the_platform(project):
         "container_port": 8000,
         "routes": ["/"],
         "build": {"args": {"VERSION": "2"}},
+        "strict_files": True,
         "instances": 2,
         "health": "/up",
         "limits": {"memory": "512M", "cpu": "150%"},
@@ -91,8 +92,15 @@ def test_workers_become_parts_and_servers_those_of_the_platform(project):
         "database queue",
     ):
         assert left_out in report
-    assert "pg_dump --username=app --format=custom notes > web.dump" in report
-    assert "redis-cli --askpass save" in report and "tandem redis web --import web.rdb" in report
+    made = Import([project / "workers.yaml"], [], project, "")
+    made.read({})
+    made.write_script()
+    for command in (
+        "pg_dump --username=app --dbname=notes ",
+        "redis-cli --askpass -e save",
+        "import_redis web",
+    ):
+        assert command in made.script_file.read_text()
     assert "web-debug" in translated(project / "workers.yaml", profiles=["tools"])[0]
 
 
@@ -135,14 +143,18 @@ def test_what_the_platform_lacks_is_named(project):
 
 @pytest.mark.parametrize("name", ["workers", "proxy", "mysql"])
 def test_the_catalog_is_valid_and_passwords_are_only_in_the_secret_store(
-    project, tmp_path, monkeypatch, name
+    project, tmp_path, monkeypatch, capfd, name
 ):
     monkeypatch.setattr(hosts, "ssh", lambda *_: None)
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
-    monkeypatch.setenv("ANSIBLE_SSH_EXECUTABLE", "false")  # the hosts do not exist yet
+    ssh = tmp_path / "ssh"
+    ssh.write_text(f'#!/bin/sh\ncase " $* " in *" -G "*) ;; *) touch {tmp_path}/connected; esac\nexit 255\n')
+    ssh.chmod(0o755)
+    monkeypatch.setenv("ANSIBLE_SSH_EXECUTABLE", str(ssh))
     words = ["new", str(tmp_path / "shop"), *ANSWERS, f"--compose={project / name}.yaml"]
     first = CliRunner().invoke(commands.main, words)
     assert first.exit_code == 0, first.output
+    assert not (tmp_path / "connected").exists()
     written = (tmp_path / "shop" / CATALOG).read_text()
     assert not re.search("of-(the|postgres|redis|mail|npm)", written + first.output)
     stored = {
@@ -153,8 +165,33 @@ def test_the_catalog_is_valid_and_passwords_are_only_in_the_secret_store(
     )
     if name == "workers":
         assert "GREETING: !unsafe '{{ name }}" in written
+        assert (
+            "Stored the secret secret_key of web" in capfd.readouterr().out and "/move-web.sh" in first.output
+        )
+        (project / ".env").write_text("SECRET_KEY=other\n")
         again = CliRunner().invoke(commands.main, words)
-        assert "Stored" not in again.output and (tmp_path / "shop" / CATALOG).read_text() == written
+        assert again.exit_code == 0 and "Stored" not in capfd.readouterr().out
+        assert (tmp_path / "shop" / CATALOG).read_text() == written
+
+
+def test_text_of_the_file_can_not_control_the_terminal(run, project, tmp_path):
+    text = r"\e[2J\r\n  forged\u202e"
+    for services in (
+        f'{{"a{text}": {{image: a, "b{text}": 1, depends_on: [c]}}, c: {{image: mysql}}}}',
+        f'{{"{text}": {{}}}}',
+    ):
+        (project / "compose.yaml").write_text(f"services: {services}")
+        output = run("new", str(tmp_path / "shop"), *ANSWERS, f"--compose={project}").output
+        assert r"\x1b[2J\r\n  forged\u202e" in output and not re.search("[\r\u202e]|\n +forged", output)
+
+
+def test_a_read_only_volume_is_named_and_not_imported(project):
+    (project / "compose.yaml").write_text("services: {web: {image: a, volumes: ['maps:/maps:ro', 'up:/up']}}")
+    made = Import([project], [], project, "")
+    made.read({})
+    made.write_script()
+    assert "volume /maps starts empty" in made.report()
+    assert re.findall(r"volume import (\S+)", made.script_file.read_text()) == ["web:/srv/web-up"]
 
 
 def test_overrides_extends_and_include(project):

@@ -76,6 +76,8 @@ def containers(project: Project) -> dict[str, Container]:
 
 
 def _container(name: str, keys: dict[str, Any], project: Project) -> Container:
+    if name.startswith("-"):
+        raise ComposeError(f"services.{name} would be an option for docker. Next: rename it")
     one = Container(name, keys, image=keys.pop("image", ""), needs=dict(keys.pop("depends_on", {})))
     if "build" in keys:
         one.build = {"context": project.folder, **keys.pop("build")}

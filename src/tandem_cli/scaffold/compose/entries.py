@@ -173,6 +173,7 @@ def _fill(
         processes.note_others(one, project)
         if one is first:
             service.entries[service.name] = {**processes.source(one, folder, project), "hosts": "app", **keys}
+            service.entries[service.name]["strict_files"] = bool(one.build)
             service.open += (
                 ["it ran once: use database.migrate of a service, or `schedule`"] if is_once else []
             )

@@ -192,3 +192,8 @@ def normalised(service: Mapping[str, Any], where: str, folder: Path) -> dict[str
         elif key in PLAIN:
             found[key] = PLAIN[key](value, f"{where}.{key}")
     return found
+
+
+def printable(text: str) -> str:
+    """Return text of a Compose file for a terminal, with line breaks and other control characters escaped."""
+    return "".join(character if character.isprintable() else repr(character)[1:-1] for character in text)
