@@ -6,8 +6,9 @@
   run_once: true
 
 - name: Check that the volume is empty, and has room
-  tandem.platform.volume_import: &volume
+  tandem.platform.volume_import:
     step: check
+  args: &volume
     folder: "{{ found.folder }}"
     user: "{{ found.user }}"
     archive: "{{ volume_archive }}"
@@ -20,8 +21,8 @@
   block:
     - name: Create a folder beside the volume
       tandem.platform.volume_import:
-        <<: *volume
         step: prepare
+      args: *volume
       register: volume_prepared
 
     # Without `mode`, which would change the targets of links for a moment.
@@ -35,10 +36,10 @@
 
     - name: Move the files into the volume
       tandem.platform.volume_import:
-        <<: *volume
         step: finish
+      args: *volume
   always:
     - name: Remove what was not moved
       tandem.platform.volume_import:
-        <<: *volume
         step: clean
+      args: *volume
