@@ -177,7 +177,7 @@ def join(**options: Any) -> None:
 
 
 @secrets.command(epilog=examples("secrets restore --s3", "secrets restore /mnt"))
-@click.argument("path", required=False, type=click.Path(exists=True, readable=False, resolve_path=True))
+@click.argument("path", required=False, type=click.Path(readable=False, resolve_path=True))
 @click.option("--s3", is_flag=True, help="Get the copy from the S3 store of platform_backups.s3.")
 @click.option(
     "--at", metavar="TIME", help='With --s3: the copy of this moment, "2026-12-31 23:59:59" in UTC.'
@@ -192,6 +192,8 @@ def restore(path: str | None, s3: bool, at: str | None, **options: Any) -> None:
     """
     if s3 == bool(path) or (at and not s3):
         raise click.UsageError("Write either PATH, or --s3 and optionally --at.")
+    if path and not Path(path).exists():
+        raise click.UsageError(f"{path} does not exist.")
     with private_file() as key, private_file() as s3_key:
         lines = input_lines()
         key.write_text(os.environ.get("TANDEM_RECOVERY_KEY") or ask("Recovery key", lines), encoding="utf-8")
