@@ -146,13 +146,13 @@ def local_folders(text: str, folder: Path) -> list[Path]:
 
 
 def local_paths(lines: Iterable[str]) -> list[Path]:
-    """Return the folders of wheels and the wheels on this machine that options and pins name, and the links in them."""
+    """Return what options and pins name on this machine: wheels, folders of wheels, and the links in these folders."""
     found = []
     for line in lines:
         if named := LOCAL.match(line):
             (place,) = shlex.split(named["folder"]) if named["folder"] else [named["file"]]
             path = Path(unquote(urlsplit(place).path) if place.startswith("file:") else place)
-            found += [path, *(file for file in path.glob("*") if file.is_symlink())]
+            found += [path, *(file for file in path.glob("*") if named["folder"] and file.is_symlink())]
     return found
 
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shutil
 import tempfile
 from collections.abc import Iterator, Mapping, Sequence
@@ -21,6 +22,7 @@ from .tool_output import cause
 GUARD = Path(__file__).with_name("guards") / "npm.cjs"
 NPM_FILES = "lib/node_modules"  # beside the folder of Node.js, in its own releases
 QUIET = ("--ignore-scripts", "--no-audit", "--no-fund")
+HOOKS = re.compile(r"(?m)^pnpmfileChecksum:.*")
 NO_HOOKS = "--config.ignore-pnpmfile=true"
 # A folder without the settings of any project.
 NEUTRAL = Path("/")
@@ -65,30 +67,37 @@ def download(folder: Path, sandbox: Sandbox, arguments: Sequence[str]) -> None:
 def install_with_pnpm(folder: Path, sandbox: Sandbox, pnpm: Path, options: Sequence[str]) -> None:
     """Install the locked packages of a project with the program `pnpm`. Raises `NpmError` and `SandboxError`."""
     install = ["install", "--frozen-lockfile", "--ignore-scripts", *options]
-    store = f"--store-dir={folder / '.pnpm-store'}"
+    file = folder / "pnpm-lock.yaml"
+    lock = read_text(file)
     if sandbox.branch:
-        _without_logins(folder, sandbox, [*install, store], pnpm)
-    elif "\npnpmfileChecksum:" not in read_text(folder / "pnpm-lock.yaml"):
+        _without_logins(folder, sandbox, [*install, f"--store-dir={folder / '.pnpm-store'}"], pnpm)
+    elif not HOOKS.search(lock):
         _run(folder, sandbox.with_logins(), [*install, NO_HOOKS], [], {}, pnpm)
+    elif not sandbox.program:
+        _run(folder, sandbox.with_logins(), install, [], {}, pnpm)
     else:
-        # The lock is valid only with the hooks of a pnpmfile, which can be code of packages.
-        _run(
-            folder,
-            sandbox.with_logins(),
-            ["fetch", "--ignore-scripts", NO_HOOKS, *options, store],
-            [],
-            {},
-            pnpm,
-        )
-        shutil.rmtree(folder / "node_modules", ignore_errors=True)
-        _without_logins(folder, sandbox, [*install, "--prefer-offline", store], pnpm)
+        # The lock needs the hooks of a pnpmfile, which can be code of packages. The logins only fill a store.
+        with tempfile.TemporaryDirectory(prefix="tandem-pnpm-") as place:
+            install += [f"--store-dir={place}/store", f"--config.cache-dir={place}/cache"]
+            file.unlink()  # it can be read-only
+            file.write_text(HOOKS.sub("", lock), encoding="utf-8")
+            with suppress(NpmError):  # hooks can change what package.json asks for
+                _run(folder, sandbox.with_logins(), [*install, NO_HOOKS], [], {}, pnpm, [Path(place)])
+                install.append("--config.trust-lockfile=true")  # it was just compared with the registry
+            file.write_text(lock, encoding="utf-8")
+            shutil.rmtree(folder / "node_modules", ignore_errors=True)
+            _without_logins(folder, sandbox, [*install, "--prefer-offline"], pnpm, [Path(place)])
 
 
 def _with_logins(folder: Path, sandbox: Sandbox, arguments: Sequence[str], notes: Path) -> bool:
     """Run npm so that it starts only git, and return whether that was all it wanted. See guards/npm.cjs."""
     options = f"{os.environ.get('NODE_OPTIONS', '')} --require {json.dumps(str(GUARD), ensure_ascii=False)}"
     variables = {"NODE_OPTIONS": options, "TANDEM_NPM_NOTES": str(notes)}
-    _run(folder, sandbox.with_logins(), arguments, [GUARD], variables, writable=[notes])
+    try:
+        _run(folder, sandbox.with_logins(), arguments, [GUARD], variables, writable=[notes])
+    except NpmError:
+        if not (notes / "skipped").exists():  # otherwise that can be the cause
+            raise
     return not (notes / "skipped").exists()
 
 

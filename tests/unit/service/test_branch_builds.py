@@ -181,6 +181,14 @@ def test_what_the_lock_of_a_branch_can_not_have(branch, line):
         branch({**FLASK, "requirements.lock": line})
 
 
+def test_the_lock_of_a_branch_sends_no_key_to_its_index(branch, registry):
+    lock = f"--index-url http:{registry.address}a/$TANDEM_RECOVERY_KEY\nrules==1 {HASH}"
+    with pytest.raises(ReleaseError, match="no source archive"):
+        branch({**FLASK, "requirements.lock": lock})
+    assert "/rules/" in registry.received
+    assert KEY not in registry.received
+
+
 def test_the_same_for_its_lock_of_build_backends(branch):
     files = {
         "pyproject.toml": '[project]\nname = "shop"\n[build-system]\nrequires = []\n',

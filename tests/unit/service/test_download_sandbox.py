@@ -188,7 +188,9 @@ def test_a_pnpmfile_has_no_logins(tools, home, registry, tmp_path, has_hooks):
     locked = Sandbox().run([tools[1], "install", "--lockfile-only"], folder, merged=True)
     assert locked.returncode == 0, locked.stdout
     write(folder, {"seen": ""})
-    npm.install_with_pnpm(folder, Sandbox.find(), tools[1], [])
+    npm.install_with_pnpm(
+        folder, Sandbox.find(), tools[1], ["--os=linux", "--cpu=x64", "--libc=glibc", "--prod"]
+    )
     assert (folder / "node_modules/left/package.json").exists()
     assert "dummy" not in (folder / "seen").read_text()
     assert [request for request in registry.requests if "dummy-login" not in request] == []
