@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 from dataclasses import dataclass
@@ -82,7 +83,11 @@ def installed_releases(lab: Lab) -> set[str]:
 
 
 def unpack(commit: str, folder: Path) -> None:
-    """Write the files of a commit into a new folder."""
+    """Write the files of a commit into a new folder. Its version names the commit, as that of an installation does."""
     folder.mkdir(parents=True)
     archive = subprocess.run(["git", "archive", commit], cwd=ROOT, stdout=subprocess.PIPE, check=True).stdout
     subprocess.run(["tar", "-x", "-C", folder], input=archive, check=True)
+    git = ["git", "log", "-1", "--date=format-local:%Y%m%d%H%M%S", "--format=.%cd+g%h", commit]
+    ending = subprocess.check_output(git, cwd=ROOT, env={**os.environ, "TZ": "UTC"}, text=True).strip()
+    galaxy = folder / "galaxy.yml"
+    galaxy.write_text(re.sub(r"(?m)^(version: \S+-dev)$", rf"\1{ending}", galaxy.read_text()))

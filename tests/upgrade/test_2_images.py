@@ -2,6 +2,7 @@
 
 import os
 import subprocess
+from functools import cache
 
 import pytest
 
@@ -21,18 +22,25 @@ import (
 
 func main() { http.ListenAndServe("127.0.0.1:"+os.Getenv("PORT"), http.FileServer(http.Dir("/pages"))) }
 """
-LAYERS = "cd /opt/tandem/wheels; stat -c '%n %i' layer-*"
+# Other services have layers, too.
+LAYERS = "cd /opt/tandem/wheels; stat -c '%n %i' layer-*/root/server layer-*/root/pages/pages/text"
 
 
-def configure(lab, earlier, stack):
+@cache
+def server(earlier):
+    """The program that serves the folder /pages."""
     folder = earlier.checkout / "image"
     folder.mkdir()
     (folder / "server.go").write_text(SERVER)
     command = [toolchains.go(debian.architecture()), "build", "server.go"]
     subprocess.run(command, cwd=folder, env={**os.environ, "CGO_ENABLED": "0"}, check=True)
+    return (folder / "server").read_bytes()
+
+
+def configure(lab, earlier, stack):
     write_image(earlier, "first")
     entry = {
-        "image": str(folder / "pages.tar"),
+        "image": str(earlier.checkout / "image/pages.tar"),
         "hosts": "app",
         "port": 6300,
         "routes": ["/pages/"],
@@ -45,7 +53,7 @@ def write_image(earlier, text):
     """The server in one layer, and its page in another one."""
     folder = earlier.checkout / "image"
     layers = [
-        images.layer({"server": (folder / "server").read_bytes()}),
+        images.layer({"server": server(earlier)}),
         images.layer({"pages/pages/text": text}),
     ]
     images.write(folder / text, layers, Cmd=["/server"])
@@ -57,7 +65,7 @@ def page(lab):
 
 
 def layers(lab):
-    """The layers on a host, with the numbers of their inodes."""
+    """The files of its layers on a host, with the numbers of their inodes."""
     return set(lab.run(APP_HOSTS[0], LAYERS, check=True).stdout.splitlines())
 
 

@@ -8,10 +8,13 @@ from tests.upgrade.test_6_messages import wait
 
 
 def restart_uploaders_rarely(lab):
-    """Each crash ends all uploaders of the earlier version. Hundreds of restarts would overload the lab."""
+    """Each crash ends all uploaders, one for each journal before 0.3.0. Hundreds of restarts would overload the lab."""
     for host in EDGES:
         for site in DATACENTERS:
-            command = f"systemctl edit --runtime --stdin journal-upload-{site}@.service"
+            unit = f"journal-upload-{site}@.service"
+            command = (
+                f"if [ -e /etc/systemd/system/{unit} ]; then systemctl edit --runtime --stdin {unit}; fi"
+            )
             lab.run(host, command, input="[Service]\nRestartMaxDelaySec=10min\n", check=True)
 
 
