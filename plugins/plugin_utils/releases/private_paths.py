@@ -66,7 +66,7 @@ def sockets() -> dict[Path, bool]:
 def existing(names: Iterable[str | Path | None]) -> list[Path]:
     """Return those paths that this user can reach, without links."""
     found = []
-    for name in filter(None, names):
+    for path in (Path(name) for name in names if name):
         with suppress(OSError, RuntimeError):
-            found.append(Path(name).expanduser().resolve(strict=True))
+            found.append(path.expanduser().resolve(strict=True))
     return found

@@ -63,7 +63,7 @@ def _settings(place: Path) -> dict[str, str]:
 
     Without its index, the name of a private package would lead to PyPI.
     """
-    homes = {
+    homes: dict[str, list[str | Path]] = {
         "XDG_CONFIG_HOME": [os.environ.get("XDG_CONFIG_HOME") or Path.home() / ".config"],
         "XDG_CONFIG_DIRS": [*os.environ.get("XDG_CONFIG_DIRS", "/etc/xdg").split(":"), "/etc"],
     }
