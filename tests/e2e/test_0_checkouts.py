@@ -140,6 +140,7 @@ def test_a_new_project_with_the_address_of_this_platform(lab, user):
 
 def test_the_host_of_the_database_stays_in_its_group(lab, user):
     edit(user, HOSTS, lambda found: platform(found)["children"].update(data={"hosts": {"node2": {}}}))
+    edit(user, SETTINGS, lambda found: found["platform_backups"].update(data_host="node2"))
     assert "node1 runs a Postgres node" in refused(lab, user, "deploy", "--yes")
 
 

@@ -124,8 +124,8 @@ def derive(inputs: Inputs, files: ProjectFiles, calendar: Calendar = calendar_pr
             check_build_reads(platform.build_reads, catalog, report)
             for component in unused(model):
                 report.warn(
-                    f"{component.title} runs, but nothing in the catalog uses it. To remove it and its data: "
-                    f"tandem remove-component {component.name}"
+                    f"{component.title} runs, but nothing in the catalog uses it. If the catalog is current, this "
+                    f"removes it and its data: tandem remove-component {component.name}"
                 )
             result = _views(model, report.warnings)
             result["apt_repositories"] = apt_repositories_view(
