@@ -172,11 +172,17 @@
       ansible.builtin.meta: end_play
       when: deploy_services is defined
 
+    - name: Read the releases
+      tandem.platform.release_history:
+      register: release_history
+
     - name: Remove unused services and releases
       ansible.builtin.include_role:
         name: tandem.platform.service
         tasks_from: cleanup
         rolespec_validate: false
       vars:
+        service_other_hosts: >-
+          {{ ansible_play_hosts | reject('eq', inventory_hostname) | map('extract', hostvars, ['release_history', 'releases']) | list }}
         service_list: "{{ platform.views[inventory_hostname].services }}"
         service_timeouts: "{{ platform.timeouts.haproxy }}"

@@ -18,6 +18,7 @@ service_timeouts:
 service_start_seconds: 120
 service_drain_seconds: 30
 service_keep_releases: 3
+service_other_hosts: []
 service_secrets_directory: ""
 service_lease_seconds: 60
 service_grace_seconds: 300

@@ -199,3 +199,8 @@ argument_specs:
       service_timeouts: *timeouts
       service_drain_seconds: *drain
       service_keep_releases: *keep
+      service_other_hosts:
+        description: What M(tandem.platform.release_history) has returned on the other hosts. Rollbacks need releases that all have.
+        type: list
+        elements: dict
+        default: []

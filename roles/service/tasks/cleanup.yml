@@ -1,16 +1,10 @@
 ---
 # For all hosts that run or have run services.
-- name: Read the releases
-  tandem.platform.release_history:
-  register: __service_history
-
 - name: Remove unused services and releases
   tandem.platform.service_cleanup:
     services: "{{ service_list | map(attribute='name') }}"
     keep: "{{ service_keep_releases }}"
-    other_hosts: >-
-      {{ ansible_play_hosts | reject('eq', inventory_hostname) | map('extract', hostvars)
-         | selectattr('__service_history.releases', 'defined') | map(attribute='__service_history.releases') | list }}
+    other_hosts: "{{ service_other_hosts }}"
     drain_seconds: "{{ service_drain_seconds }}"
     notice_seconds: "{{ __service_notice_seconds }}"
   register: __service_cleaned

@@ -54,6 +54,7 @@ RESULTS = {
     "victorialogs_program": {"source": "package"},
     "rabbitmq_started": {"member": True},
     "service_found": {"restarts": []},
+    "release_history": {"releases": {}},
     "__grafana_missing": {"missing": []},
     "__buckets_tested": {"rc": 0},
     "__promtail_newer": {"rc": 1},
