@@ -118,6 +118,8 @@ def test_other_commands_from_a_checkout_without_the_change_of_a_colleague(lab, u
     assert "Redis has the data of: blog" in user.tandem("remove-component", "redis", "--check").shown
     user.tandem("remove-component", "redis", "--yes")
     assert lab.run(HOST, "test -e /var/lib/tandem-redis").returncode
+    for database in ("blog", "tandem_redis"):
+        psql(lab, HOST, f"drop database {database}", "postgres")
 
 
 def test_a_new_project_with_the_address_of_this_platform(lab, user):

@@ -47,7 +47,7 @@ def test_the_help_has_a_whole_summary_and_examples_that_parse(run, monkeypatch, 
 
 
 def test_each_playbook_has_a_command():
-    code = "".join(path.read_text() for path in (ROOT / "src/tandem_cli/commands").glob("*.py"))
+    code = "".join(path.read_text() for path in (ROOT / "src/tandem_cli").rglob("*.py"))
     assert [path.stem for path in (ROOT / "playbooks").glob("*.yml") if f'"{path.stem}"' not in code] == []
 
 

@@ -5,6 +5,7 @@
 To read the dependencies of source code, pip starts its build backend, whatever its options say about wheels.
 """
 
+import inspect
 import sys
 import traceback
 
@@ -18,7 +19,8 @@ REFUSED = (
 
 def _check(event: str, _: object) -> None:
     if event == "subprocess.Popen":
-        callers = (str(frame.f_globals.get("__name__")) for frame, _ in traceback.walk_stack(sys._getframe()))
+        frames = traceback.walk_stack(inspect.currentframe())
+        callers = (str(frame.f_globals.get("__name__")) for frame, _ in frames)
         caller = next((name for name in callers if name.startswith("pip.")), "")
         if caller and not caller.startswith(ALLOWED):
             raise PermissionError(REFUSED)
