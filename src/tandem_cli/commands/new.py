@@ -298,7 +298,8 @@ def check(folder: Path, servers: Mapping[str, Server | None], compose: Import | 
             f"The inventory is valid, but the servers are not ready. Next: correct this; {enter}tandem doctor"
         )
         return
-    click.echo(f"The inventory is valid. Next: {enter}tandem deploy --check")
+    command = compose and compose.move_command
+    click.echo(f"The inventory is valid. Next: {command or f'{enter}tandem deploy --check'}")
 
 
 def copy_example(name: str, folder: Path) -> str:

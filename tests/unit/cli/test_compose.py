@@ -165,8 +165,8 @@ def test_the_catalog_is_valid_and_passwords_are_only_in_the_secret_store(
     )
     if name == "workers":
         assert "GREETING: !unsafe '{{ name }}" in written
-        assert (
-            "Stored the secret secret_key of web" in capfd.readouterr().out and "/move-web.sh" in first.output
+        assert "Stored the secret secret_key of web" in capfd.readouterr().out and first.output.endswith(
+            "/move-web.sh\n"
         )
         (project / ".env").write_text("SECRET_KEY=other\n")
         again = CliRunner().invoke(commands.main, words)

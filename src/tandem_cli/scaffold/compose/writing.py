@@ -74,6 +74,11 @@ class Import:
         """Where the script is that moves the data."""
         return self.folder / f"move-{self.services[0].name}.sh"
 
+    @property
+    def move_command(self) -> str:
+        """The command that moves the data and deploys; empty without data."""
+        return f"sh {shlex.quote(str(self.script_file))}" if self.script_file.exists() else ""
+
     def write_script(self) -> None:
         """Write the script that moves the data, if there is any. One that exists stays as it is."""
         file = self.script_file
@@ -101,10 +106,10 @@ class Import:
             if value is None
         ]
         lines += ["", "Before you deploy:", *undecided] if undecided else []
-        if self.script_file.exists():
+        if self.move_command:
             lines += [
                 "",
-                f"To move the data, run this instead of tandem deploy:  sh {shlex.quote(str(self.script_file))}",
+                f"To move the data, run this instead of tandem deploy:  {self.move_command}",
                 "It stops the old application. Set DOCKER_HOST=ssh://SERVER if that runs elsewhere, and",
                 "COMPOSE_PROJECT_NAME if its folder has another name there.",
             ]
