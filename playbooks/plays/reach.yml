@@ -15,7 +15,7 @@
       run_once: true
       register: reach
 
-    - name: Let ssh notice when a host goes away
+    - name: Set ServerAliveInterval for SSH
       ansible.builtin.set_fact:
         ansible_ssh_extra_args: "{{ reach.ssh_extra_args[inventory_hostname] }}"
       when: inventory_hostname in reach.ssh_extra_args

@@ -38,6 +38,7 @@ class Mounts:
         """Show programs and `reads`, or with None all but the folders for sockets. Nothing can be changed."""
         home = Path.home().resolve()
         self._at[Path("/dev")] = ("--dev",)
+        # Other programs have their sockets there; nothing is written to these paths.
         empty = ["/run", "/tmp", str(TEMPORARY), os.environ.get("XDG_RUNTIME_DIR")]  # noqa: S108
         for path in private_paths.existing([*empty, None if reads is None else home]):
             self._at[path] = EMPTY
