@@ -1,0 +1,1 @@
+../../../lab-one/group_vars/all/services.yml
