@@ -5,7 +5,7 @@ import shutil
 
 import pytest
 
-from tests.e2e.test_6_copy import Controller
+from tests.services.test_copies import Controller
 from tests.support import redis
 from tests.support.branches import add_branch, commit
 from tests.support.hosts import APP_HOSTS, DATA_HOSTS

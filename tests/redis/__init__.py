@@ -1,0 +1,1 @@
+"""Tests of the Redis of services, on a lab."""

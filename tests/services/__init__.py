@@ -1,0 +1,1 @@
+"""Tests of the kinds of services, on a lab."""
