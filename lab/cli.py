@@ -70,7 +70,9 @@ def _parser() -> argparse.ArgumentParser:
         "options", nargs=argparse.REMAINDER, help="options of journalctl"
     )
     verb("forget", _forget, "hosts+")
-    verb("clean", _clean).add_argument("--all", action="store_true", help="base image, packages and key, too")
+    extent = verb("clean", _clean).add_mutually_exclusive_group()
+    extent.add_argument("--disks", action="store_true", help="keep the snapshots")
+    extent.add_argument("--all", action="store_true", help="base image, packages and key, too")
     return parser
 
 
@@ -86,7 +88,10 @@ def _down(lab: Lab, arguments: Arguments) -> None:
 
 def _clean(lab: Lab, arguments: Arguments) -> None:
     """Remove the lab with its disks and snapshots."""
-    lab.clean(everything=arguments.all)
+    if arguments.disks:
+        lab.discard()
+    else:
+        lab.clean(everything=arguments.all)
 
 
 def _save(lab: Lab, arguments: Arguments) -> None:

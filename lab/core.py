@@ -31,7 +31,7 @@ from lab.errors import LabError
 from lab.locks import host_lock, lab_lock
 from lab.model import WORLD, Host, Site
 from lab.parallel import parallel
-from lab.paths import PACKAGE_CACHE, PROJECT, RUN, STORE, cache, disk_image
+from lab.paths import HOSTS, OTHER_INVENTORIES, PACKAGE_CACHE, PROJECT, RUN, STORE, cache, disk_image
 from lab.progress import Progress
 from lab.registry import Record
 
@@ -112,6 +112,14 @@ class Lab:
             leftovers.clear()
             shutil.rmtree(RUN, ignore_errors=True)
         self._progress.say("the lab is down")
+
+    def discard(self) -> None:
+        """Power off all hosts, take the lab down and remove all disks. Snapshots stay."""
+        checks.root()
+        parallel(self._discard, [record.host for record in registry.records()])
+        self.down()
+        for folder in (HOSTS, OTHER_INVENTORIES):
+            shutil.rmtree(folder, ignore_errors=True)
 
     def clean(self, everything: bool = False) -> None:
         """Stop the lab and remove its disks and snapshots; `everything`: base, packages and key, too."""

@@ -31,7 +31,10 @@ _Loader.add_multi_constructor("!", lambda loader, suffix, node: None)
 
 @dataclass(frozen=True)
 class Inventory:
-    """What one inventory says. `hosts` are in the file's order."""
+    """What one inventory says. `hosts` are in the file's order.
+
+    `path` is absolute. Inventories that link to the same file of hosts have different ones, and so their own disks.
+    """
 
     path: Path
     hosts: tuple[Host, ...]
@@ -60,7 +63,7 @@ def load(path: Path) -> Inventory:
     )
     _refuse_duplicates(hosts, file)
     sites = {site.name: site for site in declared.values()} | {host.site.name: host.site for host in hosts}
-    return Inventory(file, hosts, tuple(sites.values()), domain, public_names)
+    return Inventory(file.parent.resolve() / file.name, hosts, tuple(sites.values()), domain, public_names)
 
 
 def _read(file: Path) -> Mapping[str, Any]:

@@ -42,6 +42,9 @@ STORES = Path("/var/lib")
 STORE = STORES / NAME
 """Host disks and snapshots: they survive a reboot of the machine."""
 
+HOSTS = STORE / "hosts"
+OTHER_INVENTORIES = STORE / "other-inventories"
+
 PACKAGE_CACHE = Path("/var/cache") / NAME
 """Debian packages that the package cache has fetched. Its user has no access to the home folder of another user."""
 
@@ -59,7 +62,7 @@ def own_cache(name: str) -> Path:
 
 def host_store(name: str) -> Path:
     """Return the folder with the host's disk and record."""
-    return STORE / "hosts" / name
+    return HOSTS / name
 
 
 def host_run(name: str) -> Path:
@@ -69,7 +72,7 @@ def host_run(name: str) -> Path:
 
 def aside(inventory: str) -> Path:
     """Return where the disks of an inventory's hosts lie while another inventory has hosts of the same names."""
-    return STORE / "other-inventories" / hashlib.sha256(inventory.encode()).hexdigest()[:12]
+    return OTHER_INVENTORIES / hashlib.sha256(inventory.encode()).hexdigest()[:12]
 
 
 def disk_image(name: str) -> Path:

@@ -27,7 +27,7 @@ def prepare(
     ensure(sites, [host for host in wanted if not disk_image(host.name).exists()])
     current = base.ensure(progress, services.PROXY, with_packages)
     known = {record.name: record for record in registry.records()}
-    paths = {host.name: str(inventory.path.resolve()) for inventory in found for host in inventory.hosts}
+    paths = {host.name: str(inventory.path) for inventory in found for host in inventory.hosts}
     for host in wanted:
         registry.save(_record(host, paths[host.name], known.get(host.name), current))
     ensure_names()
@@ -41,7 +41,7 @@ def _select(inventory: Inventory, wanted: Sequence[Host]) -> None:
     of the other one's hosts are put aside, and come back when it is selected again. Raises LabError when a host of the
     other inventory runs in the place of a wanted one.
     """
-    path = str(inventory.path.resolve())
+    path = str(inventory.path)
 
     def conflicts(record: Record, hosts: Iterable[Host]) -> bool:
         return any(record.name == host.name or {*record.host.addresses} & {*host.addresses} for host in hosts)

@@ -52,6 +52,11 @@ def store(name: str, of_hosts: Sequence[str]) -> None:
     new.rename(final)
 
 
+def remove(name: str) -> None:
+    """Delete a snapshot, if it exists."""
+    shutil.rmtree(folder(name), ignore_errors=True)
+
+
 def bring_back(name: str) -> None:
     """Replace the disks of the snapshot's hosts, which must not run."""
     _copy_all([(folder(name) / host, host_store(host)) for host in hosts(name)])

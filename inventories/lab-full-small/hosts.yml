@@ -1,0 +1,1 @@
+../lab-full/hosts.yml
