@@ -6,9 +6,9 @@ import time
 from collections.abc import Callable
 
 
-def wait(condition: Callable[[], bool], seconds: float = 10) -> None:
-    """Wait until something holds."""
+def wait(condition: Callable[[], object], seconds: float = 10, what: str = "a condition") -> None:
+    """Wait until something holds. Raises AssertionError after `seconds`, with `what` was awaited."""
     end = time.monotonic() + seconds
     while not condition():
-        assert time.monotonic() < end, "did not come true in time"
+        assert time.monotonic() < end, f"waited {seconds:g} s for {what}"
         time.sleep(0.3)
