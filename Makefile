@@ -7,9 +7,9 @@ export ANSIBLE_CONFIG := $(CURDIR)/ansible.cfg
 export MOLECULE_GLOB := molecule/*/molecule.yml
 ROLE ?=
 BOARDS ?=
-# LAB=one: one host and a small example, without metrics and logs. LAB=full: eleven hosts instead of three.
+# LAB=one, LAB=small: one host or three with a small example, without metrics and logs. LAB=full: the shop on eleven hosts.
 LAB ?=
-export TANDEM_LAB_OBSERVABILITY ?= $(if $(filter one,$(LAB)),false,true)
+export TANDEM_LAB_OBSERVABILITY ?= $(if $(filter one small,$(LAB)),false,true)
 MINUTES ?= 30
 INVENTORY ?=
 FAULTS ?=
@@ -21,7 +21,7 @@ ROWS ?=
 TESTS ?=
 SUITES ?=
 space := $(subst ,, )
-export ANSIBLE_INVENTORY := inventories/lab$(addprefix -,$(filter one full,$(LAB)))
+export ANSIBLE_INVENTORY := inventories/lab$(addprefix -,$(filter one small full,$(LAB)))
 PYTEST := $(VENV)/pytest
 
 .PHONY: help
@@ -46,15 +46,15 @@ suites: setup ## List all test suites: when each last passed, how long it took, 
 	@$(VENV)/python -m tests.suites --list
 
 .PHONY: test-changed
-test-changed: setup ## Run the suites whose files changed since they last passed
+test-changed: setup ## Run the suites that changes have made due
 	@$(VENV)/python -m tests.suites --changed
 
-.PHONY: test-more
-test-more: setup ## The same, but start no further suite after MINUTES
-	@$(VENV)/python -m tests.suites --changed --minutes $(MINUTES)
+.PHONY: test-release
+test-release: setup ## Run the suites that the next release still needs
+	@$(VENV)/python -m tests.suites --release
 
 .PHONY: test-full
-test-full: setup ## Run all suites except vm (many hours), or some: SUITES="role-nginx e2e-rollback"
+test-full: setup ## Run all suites except vm (hours), or some: SUITES="role-nginx acme"
 	@$(VENV)/python -m tests.suites $(SUITES)
 
 .PHONY: lint
@@ -91,8 +91,11 @@ configurations: setup ## Check the configurations of ever new inventories for MI
 	@$(VENV)/python -m tests.unit.configurations $(or $(INVENTORY),--minutes $(MINUTES))
 
 .PHONY: e2e
+e2e: export ANSIBLE_INVENTORY := inventories/lab-small
+e2e: export TANDEM_LAB_OBSERVABILITY := false
 e2e: setup ## Create a new lab, deploy the platform, kill a host under load
-	@$(PYTEST) tests/e2e -v -s -m "not full"
+	@TANDEM_LAB_KIND=bare $(VENV)/python -m tests.suites.saved restore
+	@$(PYTEST) tests/e2e -v -s
 
 .PHONY: lab-test
 lab-test: setup ## Test the lab itself, on a separate small lab

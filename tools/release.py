@@ -49,9 +49,9 @@ def check(root: Path, version: str) -> None:
     if not re.search(rf"(?m)^## {re.escape(version)} \(unreleased\)\n+[^#\n]", (root / FILES[1]).read_text()):
         raise NotReady(f"CHANGELOG.md lists no changes under `## {version} (unreleased)`. Next: write them")
     record = Record(root)
-    if due := [suite.name for suite in SUITES if not suite.by_hand and record.due(suite)]:
+    if due := [suite.name for suite in SUITES if not suite.by_hand and record.due(suite, release=True)]:
         raise NotReady(
-            f"These suites have not passed on this code: {', '.join(due)}. Next: make test-changed"
+            f"These suites have not passed on this code: {', '.join(due)}. Next: make test-release"
         )
 
 

@@ -6,19 +6,40 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
-from tests.suites.table import Suite
+from tests.suites.components import suites_of
+from tests.suites.table import EVERY_CHANGE, Suite
 
 FILE = "tests/suites/passed.txt"
-HEADER = "# Suite, commit at which it last passed, date, minutes. Written by `python -m tests.suites`.\n"
+HEADER = (
+    "# Written by `python -m tests.suites`: the suite, or the saved lab that was created; the commit at which it last\n"
+    "# passed; the date; its minutes; the seconds of ten million additions on that machine.\n"
+)
+# Each release changes this file, so a suite that passed before that has to run for the next one.
+VERSION = "galaxy.yml"
+
+
+def git(root: Path, *arguments: str) -> str:
+    """Return the output of git in a checkout. Raises `CalledProcessError`."""
+    return subprocess.run(["git", *arguments], cwd=root, capture_output=True, text=True, check=True).stdout
+
+
+def selects(path: str, suite: Suite) -> bool:
+    """Return whether a change of a file makes a suite due. `path` is relative to the checkout."""
+    if path == FILE:
+        return False
+    if suite.name in EVERY_CHANGE:
+        return True
+    return not path.endswith(".md") and (path.startswith(suite.tests) or suite.name in suites_of(path))
 
 
 @dataclass(frozen=True)
 class Passed:
-    """A run in which a suite passed. `date` is written as 2026-01-31."""
+    """A run in which a suite passed. `date` is written as 2026-01-31, and `speed` is that of `tests.bench.machine`."""
 
     commit: str
     date: str
-    minutes: int
+    minutes: float
+    speed: float
 
 
 class Record:
@@ -27,38 +48,44 @@ class Record:
     def __init__(self, root: Path) -> None:
         self._root = root
 
-    def _git(self, *arguments: str) -> str:
-        command = ["git", *arguments]
-        return subprocess.run(command, cwd=self._root, capture_output=True, text=True, check=True).stdout
-
     def read(self) -> dict[str, Passed]:
         """Return the last passed run of each suite that has one."""
         lines = (self._root / FILE).read_text(encoding="utf-8").splitlines()
         rows = [line.split() for line in lines if line.strip() and not line.startswith("#")]
-        return {name: Passed(commit, date, int(minutes)) for name, commit, date, minutes in rows}
+        return {
+            name: Passed(commit, date, float(took), float(speed)) for name, commit, date, took, speed in rows
+        }
 
     def write(self, name: str, run: Passed) -> None:
         """Replace the line of a suite."""
-        runs = sorted({**self.read(), name: run}.items())
-        lines = [f"{key:<26} {one.commit} {one.date} {one.minutes:>3}\n" for key, one in runs]
+        lines = [
+            f"{key:<32} {one.commit} {one.date} {one.minutes:>5.1f} {one.speed:.2f}\n"
+            for key, one in sorted({**self.read(), name: run}.items())
+        ]
         (self._root / FILE).write_text("".join([HEADER, *lines]), encoding="utf-8")
 
     def head(self) -> str:
         """Return the commit of the checkout."""
-        return self._git("rev-parse", "--short=10", "HEAD").strip()
+        return git(self._root, "rev-parse", "--short=10", "HEAD").strip()
 
-    def changes(self, suite: Suite, commit: str) -> list[str]:
-        """Return the files that a suite covers and that differ from a commit, also uncommitted and new ones."""
-        changed = self._git("diff", "-z", "--name-only", "--no-renames", commit, "--")
-        new = self._git("ls-files", "-z", "--others", "--exclude-standard")
-        return [path for path in (changed + new).split("\0") if path not in {"", FILE} and suite.covers(path)]
+    def changed(self, commit: str) -> list[str]:
+        """Return the files that differ from a commit, also uncommitted and new ones."""
+        changed = git(self._root, "diff", "-z", "--name-only", "--no-renames", commit, "--")
+        new = git(self._root, "ls-files", "-z", "--others", "--exclude-standard")
+        return [path for path in (changed + new).split("\0") if path not in {"", FILE}]
 
-    def due(self, suite: Suite) -> str:
-        """Return why a suite has to run, or an empty text."""
-        if (last := self.read().get(suite.name)) is None:
+    def due(self, suite: Suite, release: bool = False) -> str:
+        """Return why a suite has to run, or an empty text. For a `release`, each has to pass once with its version.
+
+        Without a recorded pass, only uncommitted changes count.
+        """
+        last = self.read().get(suite.name)
+        if last is None and release:
             return "no passed run is recorded"
+        commit = last.commit if last else "HEAD"
         try:
-            files = self.changes(suite, last.commit)
+            changed = self.changed(commit)
         except subprocess.CalledProcessError:
-            return f"this clone does not have {last.commit}"
+            return f"this clone does not have {commit}"
+        files = [path for path in changed if selects(path, suite) or (release and path == VERSION)]
         return f"{files[0]} and {len(files) - 1} more" if len(files) > 1 else "".join(files)

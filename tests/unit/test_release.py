@@ -49,7 +49,7 @@ def checkout(tmp_path):
     (tmp_path / FILE).touch()
     commit(tmp_path)
     record = Record(tmp_path)
-    passed = Passed(record.head(), "2026-01-31", 1)
+    passed = Passed(record.head(), "2026-01-31", 1, 0.5)
     for suite in (suite for suite in SUITES if suite.name != "vm"):
         record.write(suite.name, passed)
     commit(tmp_path)

@@ -71,8 +71,7 @@ def project(request):
 def lab(project):
     """New hosts."""
     lab = Lab([project / "inventories/lab/hosts.yml"])
-    lab.down()
-    lab.clean()
+    lab.discard()
     lab.up(with_packages=True)
     return lab
 
