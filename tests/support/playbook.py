@@ -102,3 +102,11 @@ def playbook(
         text = output.read()
     changed = {match["host"]: int(match["changed"]) for match in RECAP.finditer(text)}
     return Run(done.returncode, time.monotonic() - started, text, changed)
+
+
+def play(name: str, *arguments: str, log: Path | None = None, project: Path = ROOT, nice: int = 0) -> Run:
+    """Run a playbook on the lab, as `playbook` does. Raises AssertionError if it fails."""
+    run = playbook(name, *arguments, log=log, project=project, nice=nice)
+    print(f"{log.stem if log else name}: {run.seconds:.0f} s")
+    assert run.rc == 0, run.output[-6000:]
+    return run
