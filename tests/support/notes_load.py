@@ -15,39 +15,66 @@ from types import TracebackType
 from lab import Lab
 from tests.support.waiting import wait
 
-# Each note is sent once, to the first edge that accepts a connection. Prints a line per note: when it was sent, its
-# number, and the status, or the error.
+# Notes start on schedule, also while earlier ones wait, so a stall is seen in full. The edges take turns. Each note is
+# sent once, to the first one that accepts a connection. Prints a line per note: the fields of `Note`.
 PROGRAM = """
-import http.client, json, os, socket, ssl, sys, time
-name, addresses, run, pause = sys.argv[1], sys.argv[2].split(","), sys.argv[3], float(sys.argv[4])
+import http.client, itertools, json, os, socket, ssl, sys, threading, time
+name, addresses, run, pause, patience, health_checks = json.loads(sys.argv[1])
 context = ssl._create_unverified_context()
+lock = threading.Lock()
 
-class Edge(http.client.HTTPSConnection):
-    def connect(self):
-        for address in addresses:
-            try:
-                self.sock = socket.create_connection((address, 443), timeout=1)
-                break
-            except OSError as error:
-                last = error
-        else:
-            raise last
-        self.sock.settimeout(10)
-        self.sock = context.wrap_socket(self.sock, server_hostname=name)
-
-for number in range(1_000_000):
-    if os.path.exists(f"/run/{run}.stop"):
-        break
-    started, connection = time.time(), Edge(name, context=context)
+def is_healthy(address):
+    connection = http.client.HTTPConnection(address, timeout=1)
     try:
+        connection.request("GET", "/.well-known/tandem/edge")
+        return connection.getresponse().status == 200
+    except (OSError, http.client.HTTPException):
+        return False
+    finally:
+        connection.close()
+
+def check_health():
+    global healthy
+    while True:
+        time.sleep(1)
+        healthy = list(filter(is_healthy, addresses))
+
+def connect(number):
+    edges = healthy or addresses
+    for turn in range(len(edges)):
+        try:
+            opened = socket.create_connection((edges[(number + turn) % len(edges)], 443), timeout=1)
+            break
+        except OSError as error:
+            last = error
+    else:
+        raise last
+    opened.settimeout(patience)
+    return context.wrap_socket(opened, server_hostname=name)
+
+def send(number):
+    started, connection = time.time(), http.client.HTTPSConnection(name, context=context)
+    try:
+        connection.sock = connect(number)
         body = json.dumps({"text": f"{run}-{number}"})
         connection.request("POST", "/notes/", body, {"Content-Type": "application/json"})
         result = connection.getresponse().status
     except (OSError, http.client.HTTPException) as error:
         result = repr(error)
     connection.close()
-    print(json.dumps([started, number, result, time.time()]), flush=True)
-    time.sleep(max(0, started + pause - time.time()))
+    with lock:
+        print(json.dumps([started, number, result, time.time()]), flush=True)
+
+healthy = addresses
+if health_checks:
+    healthy = list(filter(is_healthy, addresses))
+    threading.Thread(target=check_health, daemon=True).start()
+for number in itertools.count():
+    if os.path.exists(f"/run/{run}.stop"):
+        break
+    following = time.time() + pause
+    threading.Thread(target=send, args=(number,)).start()
+    time.sleep(max(0, following - time.time()))
 """
 
 
@@ -69,21 +96,36 @@ class Note:
 class NotesLoad:
     """Sends notes until its end: `with NotesLoad(lab) as load: ...; load.notes`."""
 
-    def __init__(self, lab: Lab, name: str = "", addresses: Sequence[str] = (), pause: float = 0.1) -> None:
-        """By default, notes go to the lab's public name at all its edges. `pause`: seconds from one to the next."""
+    def __init__(
+        self,
+        lab: Lab,
+        name: str = "",
+        addresses: Sequence[str] = (),
+        pause: float = 0.1,
+        *,
+        patience: float = 10.0,
+        health_checks: bool = False,
+    ) -> None:
+        """By default, notes go to the lab's public name at all its edges.
+
+        `pause`: seconds from one note to the next. `patience`: seconds that a client waits for its answer.
+        `health_checks`: use only edges whose health check succeeds, as name servers and load balancers do.
+        """
         env = lab.env()
         self.run = uuid.uuid4().hex
         self._name, self._addresses = name or env["public_names"][0], addresses or env["edges"]
-        self._arguments = [self._name, ",".join(self._addresses), self.run, str(pause)]
+        self._arguments = json.dumps(
+            [self._name, list(self._addresses), self.run, pause, patience, health_checks]
+        )
         self._lab = lab
-        self._lines: list[str] = []
+        self._notes: list[Note] = []
 
     def __enter__(self) -> NotesLoad:
         """Start the load, and return when the first note has a result."""
-        self._process = self._lab.popen("world", ["python3", "-c", PROGRAM, *self._arguments], stderr=None)
+        self._process = self._lab.popen("world", ["python3", "-c", PROGRAM, self._arguments], stderr=None)
         self._reader = threading.Thread(target=self._read, daemon=True)
         self._reader.start()
-        wait(lambda: bool(self._lines), 60, "the first note")
+        wait(lambda: self._notes, 60, "the first note")
         return self
 
     def __exit__(self, kind: type[BaseException] | None, error: object, trace: TracebackType | None) -> None:
@@ -95,12 +137,12 @@ class NotesLoad:
 
     def _read(self) -> None:
         for line in self._process.stdout or ():
-            self._lines.append(line)
+            self._notes.append(Note(*json.loads(line)))
 
     @property
     def notes(self) -> list[Note]:
-        """The notes that have a result so far."""
-        return [Note(*json.loads(line)) for line in list(self._lines)]
+        """The notes that have a result so far, in the order in which they were sent."""
+        return sorted(self._notes, key=lambda note: note.number)
 
     def wait_for(self, count: int, seconds: float = 120) -> None:
         """Wait until so many notes that were sent from now on are acknowledged."""
@@ -142,5 +184,10 @@ class NotesLoad:
     def longest_gap(self) -> float:
         """Return the longest time in seconds without an acknowledgement, also at the start and the end of the load."""
         notes = self.notes
-        times = [notes[0].sent, *(note.ended for note in notes if note.stored), notes[-1].ended]
+        times = sorted([notes[0].sent, *(note.ended for note in notes if note.stored), notes[-1].sent])
         return max(later - earlier for earlier, later in itertools.pairwise(times))
+
+    def summary(self) -> str:
+        """Return one line of figures for the log."""
+        results = Counter(note.result for note in self.failed)
+        return f"write gap {self.longest_gap():.1f} s, {len(self.notes)} notes, failed: {dict(results)}"
