@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Collection, Mapping
+import time
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from datetime import datetime
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -17,16 +19,19 @@ TLS = "/etc/tandem/tls"
 PORT = 9093
 ALWAYS = "Watchdog"
 """Fires as long as all is well."""
+BUDGETS = "BudgetBurns"
+"""In the names of the objectives' alerts, which don't count: a lab that was just broken or booted has no budget."""
 SUBJECT = re.compile(r"(?P<status>FIRING|RESOLVED) (?P<severity>page|ticket): (?P<group>.+) \(\d+\)")
 
 
 @dataclass(frozen=True)
 class Alert:
-    """A firing alert; held: it is inhibited by another one."""
+    """A firing alert; held: it is inhibited by another one; since: when it began to fire (s since 1970)."""
 
     name: str
     labels: Mapping[str, str]
     held: bool
+    since: float
 
     @property
     def where(self) -> str:
@@ -58,12 +63,36 @@ def firing(lab: Lab, host: str) -> list[Alert]:
 
 
 def parse(answer: list[dict[str, Any]]) -> list[Alert]:
-    """The alerts of an answer of Alertmanager's API, without the one that always fires."""
+    """The alerts of an answer of Alertmanager's API, without the one that always fires and those of objectives."""
     return [
-        Alert(item["labels"]["alertname"], item["labels"], bool(item["status"]["inhibitedBy"]))
+        Alert(
+            name,
+            item["labels"],
+            bool(item["status"]["inhibitedBy"]),
+            datetime.fromisoformat(item["startsAt"]).timestamp(),
+        )
         for item in answer
-        if item["labels"]["alertname"] != ALWAYS
+        if (name := item["labels"]["alertname"]) != ALWAYS and BUDGETS not in name
     ]
+
+
+def wait_alerts(
+    lab: Lab, host: str, condition: Callable[[list[Alert]], object], seconds: float, what: str
+) -> list[Alert]:
+    """Wait until something holds, given the alerts of a host, and return them. AssertionError lists what fires."""
+    end = time.monotonic() + seconds
+    while not condition(alerts := firing(lab, host)):
+        listed = [f"{alert}{' (held)' * alert.held}" for alert in alerts]
+        assert time.monotonic() < end, f"waited {seconds:g} s for {what}; {host} has {listed}"
+        time.sleep(2)
+    return alerts
+
+
+def wait_held(lab: Lab, host: str, names: set[str], seconds: float) -> None:
+    """Wait until alerts with all these names fire on a host, and are held back."""
+    wait_alerts(
+        lab, host, lambda alerts: names <= {one.name for one in alerts if one.held}, seconds, f"held {names}"
+    )
 
 
 def mails(lab: Lab, since: float) -> list[Mail]:
@@ -86,18 +115,13 @@ class Notice:
     def __str__(self) -> str:
         return f"{self.name} {self.site}".strip()
 
-    @staticmethod
-    def of(body: Mapping[str, Any], status: str) -> list[Notice]:
-        """The alerts of a post in a status, `firing` or `resolved`."""
-        found = [item["labels"] for item in body["alerts"] if item["status"] == status]
-        return [Notice(labels["alertname"], labels.get("site", "")) for labels in found]
 
-
-def posted(lab: Lab, since: float, senders: Collection[str]) -> list[dict[str, Any]]:
-    """Bodies, as Alertmanager makes them, that the webhook's receiver got from hosts after a moment (s since 1970)."""
-    posts = outside(lab, HOOKS_PORT, "posts?path=/alerts")
-    return [
-        dict(post["body"])
-        for post in posts
-        if float(post["received_at"]) >= since and urlsplit(post["body"]["externalURL"]).hostname in senders
-    ]
+def posted(lab: Lab, since: float, sender: str, path: str = "/alerts") -> set[Notice]:
+    """The firing alerts that a host's Alertmanager has posted after a moment (s since 1970), without objectives."""
+    return {
+        Notice(item["labels"]["alertname"], item["labels"].get("site", ""))
+        for post in outside(lab, HOOKS_PORT, f"posts?path={path}")
+        if float(post["received_at"]) >= since and urlsplit(post["body"]["externalURL"]).hostname == sender
+        for item in post["body"]["alerts"]
+        if item["status"] == "firing" and BUDGETS not in item["labels"]["alertname"]
+    }

@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from playwright.sync_api import Page, sync_playwright
+from playwright.sync_api import Locator, Page, expect, sync_playwright
 
 from tests.support.playbook import INVENTORY, ROOT
 
@@ -22,6 +22,8 @@ COMMAND = (
     "-i",
     os.path.relpath(INVENTORY, ROOT),
 )
+PATIENCE_MS = 90_000
+"""Long enough for two scrapes and the next refresh of a page."""
 
 
 @contextmanager
@@ -65,3 +67,23 @@ def chromium() -> Iterator[Page]:
         yield page
         browser.close()
     assert wrong == []
+
+
+def visit(page: Page, address: str, path: str, ready: str) -> None:
+    """Open a page of the console, and wait until it shows an element with the selector `ready`."""
+    page.goto(f"{address}#/{path}")
+    expect(page.locator(ready).first).to_be_visible(timeout=PATIENCE_MS)
+
+
+def panel(page: Page, title: str) -> Locator:
+    """Return the panels with a title."""
+    return page.locator(".panel").filter(has=page.locator("h2 > span").get_by_text(title, exact=True))
+
+
+@contextmanager
+def opened() -> Iterator[tuple[Page, str]]:
+    """Yield a tab that waits long for elements, and the address of a running console."""
+    expect.set_options(timeout=PATIENCE_MS)
+    with console() as address, chromium() as page:
+        page.set_default_timeout(PATIENCE_MS)
+        yield page, address

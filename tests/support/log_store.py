@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import json
 import time
-from collections.abc import Iterator
 from dataclasses import dataclass
 
 from lab import Lab
 
 PORT = 9428
 PASSWORD_FILE = "/etc/tandem/victoria-logs/password"
-WINDOW = 300.0
-"""Seconds of one query for everything, so that an answer fits into memory."""
 
 Entry = dict[str, str]
 """A journal entry by its fields; `_msg` is the message, `_time` the time."""
@@ -41,15 +38,6 @@ class LogStore:
         """
         (found,) = self.query(f"{query} | uniq by (_time, _msg) | count() as entries", seconds)
         return int(found["entries"])
-
-    def messages(self, seconds: float) -> Iterator[str]:
-        """Return all messages of the last `seconds`."""
-        end = time.time()
-        start = end - seconds
-        while start < end:
-            for entry in self._query("* | fields _msg", start, min(start + WINDOW, end)):
-                yield entry["_msg"]
-            start += WINDOW
 
     def _query(self, query: str, start: float, end: float) -> list[Entry]:
         script = (

@@ -3,13 +3,19 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Collection
 from dataclasses import dataclass
 from typing import Any
+from urllib.parse import quote
 
 from lab import Lab
-from tests.support.panels import QueryError, Series
+from tests.support.panels import Asker, QueryError, Series
 
 TLS = "/etc/tandem/tls"
+CURL = (
+    *("curl", "-sS", "--max-time", "30", "--cacert", f"{TLS}/ca.pem"),
+    *("--cert", f"{TLS}/metrics/certificate.pem", "--key", f"{TLS}/metrics/key.pem"),
+)
 
 
 @dataclass(frozen=True)
@@ -21,13 +27,24 @@ class Observer:
 
     def __call__(self, expr: str) -> list[Series]:
         """Send a query. Raises QueryError."""
-        command = ["curl", "-sS", "--max-time", "30", "--get", "--cacert", f"{TLS}/ca.pem"]
-        command += ["--cert", f"{TLS}/metrics/certificate.pem", "--key", f"{TLS}/metrics/key.pem"]
-        command += ["--data-urlencode", f"query={expr}", f"https://{self.host}:9090/api/v1/query"]
-        done = self.lab.run(self.host, command)
+        done = self.lab.run(self.host, [*CURL, "--get", "--data-urlencode", f"query={expr}", self._url])
         if done.returncode:
             raise QueryError(str(done.stderr).strip())
         return parse(str(done.stdout))
+
+    def at_once(self, exprs: Collection[str]) -> Asker:
+        """Send many queries over one connection, and return a function that has their answers. Raises QueryError."""
+        urls = "".join(f'url = "{self._url}?query={quote(expr)}"\n' for expr in exprs)
+        command = [*CURL, "--fail-early", "--write-out", "\\n", "--config", "-"]
+        done = self.lab.run(self.host, command, input=urls, timeout=120)
+        if done.returncode:
+            raise QueryError(str(done.stderr).strip())
+        answers = dict(zip(exprs, filter(None, str(done.stdout).split("\n")), strict=True))
+        return lambda expr: parse(answers[expr])
+
+    @property
+    def _url(self) -> str:
+        return f"https://{self.host}:9090/api/v1/query"
 
 
 def parse(text: str) -> list[Series]:

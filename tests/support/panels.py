@@ -1,6 +1,6 @@
 """Run every query of every panel in Prometheus, with values for its variables, and return the problems.
 
-Panels of logs are left out: `make console` reads them from VictoriaLogs.
+Panels of logs are left out: the tests of the console read them from VictoriaLogs.
 """
 
 from __future__ import annotations

@@ -1,79 +1,92 @@
-"""Faults of the lab, each with its alert: how to cause it, how to end it, and the expected labels."""
+"""Faults of the lab, each with its alert and its notifications."""
 
 from __future__ import annotations
 
 import datetime
-from collections.abc import Callable
-from dataclasses import dataclass
+import time
+from dataclasses import dataclass, field
 
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from lab import Lab
-from tests.support.cluster import primary
+from tests.support.alerts import TLS, Alert, Mail, Notice, mails, wait_alerts
 from tests.support.disk import BALLAST
-from tests.support.faults import boot
-from tests.support.hosts import APP_HOSTS, BROKERS, DATA_HOSTS, DATACENTERS, EDGES, alone, site
+from tests.support.hosts import site
 from tests.support.secrets import secret
 
-EDGE, BROKER, APP = EDGES[0], DATA_HOSTS[-1], APP_HOSTS[0]
-WORKER = "orders-events@1.service"
-CERTIFICATE = "/etc/tandem/tls/haproxy/certificate.pem"
+FIRES = 120
+"""Seconds that docs/explanation/guarantees.md promises."""
+MAILED = 300
+"""Seconds until a mail is there, at most: some alerts end 90 s late, and a group is sent every two minutes."""
+CERTIFICATES = (f"{TLS}/haproxy/certificate.pem", f"{TLS}/edge/certificate.pem")
 
 
 @dataclass(frozen=True)
 class Trouble:
-    """A trouble and its alert.
-
-    begin and end: how it comes and goes, given the lab and its place. place: a host or a site; None is the primary.
-    told: the alert's name. label: which of its labels names the place. stale: when it is over, others may be told what
-    a site that was cut off had seen meanwhile (docs/explanation/guarantees.md).
-    also: alerts that are true as well on the lab.
-    """
+    """A fault that begins now, by the name of its alert, its host, and the number of alerts that it causes."""
 
     name: str
-    told: str
-    place: str | None
-    begin: Callable[[Lab, str], None]
-    end: Callable[[Lab, str], None]
-    label: str = "host"
-    stale: bool = False
-    also: tuple[str, ...] = ()
+    host: str
+    count: int = 1
+    began: float = field(default_factory=time.time)
 
-    def where(self, lab: Lab) -> str:
-        """Where it happens now."""
-        return self.place or primary(lab)
+    @property
+    def notice(self) -> Notice:
+        """What its notifications are about."""
+        return Notice(self.name, site(self.host))
 
-    def alert(self, place: str) -> tuple[str, str, str]:
-        """Return the name of its alert, and the label and value that name the place.
+    def among(self, alerts: list[Alert]) -> list[Alert]:
+        """Return its alerts. Those of a site have no host."""
+        return [one for one in alerts if one.name == self.name and one.where in (self.host, site(self.host))]
 
-        With its only host, a site is lost.
-        """
-        if self.told == "HostDown" and alone(place):
-            return "SiteDown", "site", site(place)
-        return self.told, self.label, place
+    def mails(self, lab: Lab, status: str) -> list[Mail]:
+        """Return its mails that say FIRING, or those that say RESOLVED."""
+        return [
+            one for one in mails(lab, self.began) if (one.status, one.group) == (status, str(self.notice))
+        ]
+
+    def wait_mail(self, lab: Lab, observer: str, status: str) -> None:
+        """Wait for its first mail with a status. Raises AssertionError with the alerts of the observing host."""
+        wait_alerts(
+            lab, observer, lambda _: self.mails(lab, status), MAILED, f"the mail {status} {self.notice}"
+        )
+        print(f"{self.notice}: {status} after {self.mails(lab, status)[0].received_at - self.began:.0f} s")
+
+    def wait_notified(self, lab: Lab, observer: str) -> None:
+        """Wait for its alerts and their mail. Raises AssertionError if they fired later than promised."""
+        alerts = wait_alerts(
+            lab, observer, lambda found: len(self.among(found)) >= self.count, FIRES, self.name
+        )
+        seconds = max(one.since for one in self.among(alerts)) - self.began
+        print(f"{self.notice}: fires after {seconds:.0f} s")
+        assert 0 < seconds <= FIRES, f"{self.notice} fired {seconds:.0f} s after its cause"
+        self.wait_mail(lab, observer, "FIRING")
 
 
-def run(lab: Lab, host: str, *command: str) -> None:
-    """Run a command that must succeed."""
-    lab.run(host, list(command), timeout=60).check_returncode()
-
-
-def fill(lab: Lab, host: str) -> None:
+def fill_disk(lab: Lab, host: str) -> Trouble:
     """Leave 5 % of a host's disk."""
-    size, free = (
-        int(word) for word in lab.run(host, ["df", "-B1", "--output=size,avail", "/"]).stdout.split()[-2:]
-    )
-    run(lab, host, "fallocate", "-l", str(free - size // 20), BALLAST)
+    trouble = Trouble("FilesystemAlmostFull", host)
+    size, free = map(int, lab.run(host, ["df", "-B1", "--output=size,avail", "/"]).stdout.split()[-2:])
+    lab.run(host, ["fallocate", "-l", str(free - size // 20), BALLAST], check=True)
+    return trouble
 
 
-def shorten(lab: Lab, host: str) -> None:
-    """Put a certificate of the same name and key in a certificate's place that ends in two days; nothing loads it."""
-    run(lab, host, "cp", "-p", CERTIFICATE, f"{CERTIFICATE}.kept")
-    lab.run(
-        host, ["tee", CERTIFICATE], input=ending(lab.run(host, ["cat", CERTIFICATE]).stdout)
-    ).check_returncode()
+def shorten_certificates(lab: Lab, host: str) -> Trouble:
+    """Replace two certificates of an edge at once, by ones with the same keys that end in two days."""
+    for path in CERTIFICATES:
+        short = ending(lab.run(host, ["cat", path], check=True).stdout)
+        command = f"cp -p {path} {path}.kept && cp -p {path} {path}.short && cat >{path}.short"
+        lab.run(host, command, input=short, check=True)
+    trouble = Trouble("CertificateEndsIn3Days", host, len(CERTIFICATES))
+    use_certificates(lab, host, "short")
+    return trouble
+
+
+def use_certificates(lab: Lab, host: str, suffix: str) -> None:
+    """Move the `short` or the `kept` certificates into place. No program loads them."""
+    lab.run(host, " && ".join(f"mv {path}.{suffix} {path}" for path in CERTIFICATES), check=True)
 
 
 def ending(certificate: str) -> str:
@@ -93,47 +106,3 @@ def ending(certificate: str) -> str:
     for extension in old.extensions:
         new = new.add_extension(extension.value, extension.critical)
     return new.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM).decode()
-
-
-TROUBLES = (
-    Trouble("primary's host lost", "HostDown", None, lambda lab, host: lab.kill(host), boot),
-    Trouble(
-        "a node of the broker stopped",
-        "RabbitmqNodeDown",
-        BROKER,
-        lambda lab, host: run(lab, host, "systemctl", "stop", "tandem-rabbitmq"),
-        lambda lab, host: run(lab, host, "systemctl", "start", "tandem-rabbitmq"),
-    ),
-    Trouble("an edge lost", "HostDown", EDGE, lambda lab, host: lab.kill(host), boot),
-    Trouble(
-        "a datacenter cut off",
-        "SiteDown",
-        DATACENTERS[0],
-        lambda lab, place: lab.cut(place),
-        lambda lab, _: lab.heal(),
-        label="site",
-        stale=True,
-    ),
-    Trouble(
-        "a disk at 95 %",
-        "FilesystemAlmostFull",
-        APP,
-        fill,
-        lambda lab, host: run(lab, host, "rm", BALLAST),
-        also=("RabbitmqAlarm",) if APP in BROKERS else (),  # the rest is less than its limit
-    ),
-    Trouble(
-        "a worker stopped",
-        "InstancesMissing",
-        APP,
-        lambda lab, host: run(lab, host, "systemctl", "stop", WORKER),
-        lambda lab, host: run(lab, host, "systemctl", "start", WORKER),
-    ),
-    Trouble(
-        "a certificate near its end",
-        "CertificateEndsIn3Days",
-        APP,
-        shorten,
-        lambda lab, host: run(lab, host, "mv", f"{CERTIFICATE}.kept", CERTIFICATE),
-    ),
-)

@@ -9,10 +9,13 @@ import pytest
 import yaml
 
 from tests.support.hosts import of
-from tests.support.playbook import INVENTORY, ROOT, playbook
+from tests.support.playbook import INVENTORY, ROOT
+from tests.support.waiting import wait
+
+pytestmark = pytest.mark.lab("small-observed")
 
 PORT = 9256
-HOST, OTHER = of("app")[:2]
+HOST, OTHER = of("obs")
 TAGS = "--tags=base,certificates,firewall,process_exporter,prometheus"
 
 
@@ -67,12 +70,12 @@ def prometheus(lab, host, path):
     return lab.run(host, f"curl --silent --fail {options} 'https://{host}:9090/api/v1/{path}'").stdout
 
 
-def test_the_component_is_deployed(lab, watchers, extended):
+def test_the_component_is_deployed(lab, extended):
     deploy(extended, [HOST])
-    assert "namedprocess_namegroup_memory_bytes" in metrics(lab, watchers[1]).stdout
-    assert "process_exporter" in prometheus(lab, watchers[0], "rules")
-    assert f"{HOST}:{PORT}" in prometheus(lab, watchers[0], "targets?scrapePool=process")
-    assert "changed=0" in deploy(extended, [HOST])
+    assert "namedprocess_namegroup_memory_bytes" in metrics(lab, OTHER).stdout
+    assert "process_exporter" in prometheus(lab, HOST, "rules")
+    wait(lambda: f"{HOST}:{PORT}" in prometheus(lab, HOST, "targets?scrapePool=process"), 30, "its target")
+    assert set(re.findall(r" changed=(\d+)", deploy(extended, [HOST]))) == {"0"}
 
 
 def test_users_and_other_hosts_do_not_reach_it(lab):
@@ -80,10 +83,8 @@ def test_users_and_other_hosts_do_not_reach_it(lab):
     assert lab.run("world", reach, check=False).returncode != 0
 
 
-def test_nothing_is_left_when_it_is_removed(lab, watchers, extended):
+def test_nothing_is_left_when_it_is_removed(lab, extended):
     deploy(extended, [])
-    run = playbook("playbooks/site.yml", TAGS)
-    assert run.rc == 0, run.output[-4000:]
     traces = lab.run(
         HOST, "find / -xdev -name '*process-exporter*' -not -path '/proc/*' -not -path '/var/cache/*'"
     )
@@ -91,7 +92,6 @@ def test_nothing_is_left_when_it_is_removed(lab, watchers, extended):
     assert str(PORT) not in lab.run(HOST, "nft list chain inet tandem input; ss -Hltn").stdout
     assert "process" not in [
         line.split(":")[-1].strip(' "')
-        for line in lab.run(watchers[0], "cat /etc/prometheus/prometheus.yml").stdout.splitlines()
+        for line in lab.run(HOST, "cat /etc/prometheus/prometheus.yml").stdout.splitlines()
         if "job_name" in line
     ]
-    assert not playbook("playbooks/site.yml", TAGS).hosts_changed
