@@ -32,10 +32,6 @@ class Authority:
         env = lab.env()
         self.address = env["hosts"][env["world"]]["address"]
         self.hosts = list(env["hosts"])
-        self.edges = {
-            host.name: host for one in lab.inventories() for host in one.hosts if "edge" in host.classes
-        }
-        self.roots = ""
 
     @property
     def directory_url(self) -> str:
@@ -58,12 +54,11 @@ class Authority:
         }
         self._world(f"cat >{FOLDER}/config.json", stdin=json.dumps({"pebble": settings}))
         self._world("systemctl stop pebble 2>/dev/null; systemctl reset-failed pebble 2>/dev/null; true")
-        # Each request needs its own challenges.
-        options = "--setenv=PEBBLE_VA_NOSLEEP=1 --setenv=PEBBLE_AUTHZREUSE=0"
+        # Each request needs its own challenges. After a rejected nonce, an edge would wait for a minute.
+        options = "-E PEBBLE_VA_NOSLEEP=1 -E PEBBLE_AUTHZREUSE=0 -E PEBBLE_WFE_NONCEREJECT=0"
         self._world(f"systemd-run --unit=pebble {options} pebble -config {FOLDER}/config.json")
         get = f"curl -sSk --retry 30 --retry-connrefused --retry-delay 1 https://{self.address}:{MANAGEMENT_PORT}/roots/0"
         root = self._world(get)
-        self.roots += f"\n{root}"
         own = self._world(f"cat {FOLDER}/own.pem")
         for host in self.hosts:
             for name, text in {"pebble": root, "pebble-own": own}.items():
@@ -96,10 +91,8 @@ class Authority:
         """Let the CA find a name that the lab's DNS does not have."""
         self._world(f"echo '{address} {name} # pebble' >>/etc/hosts")
 
-    def served(self, edge: str, name: str) -> dict[str, str]:
-        """Return `issuer`, `serial` and `names` of the certificate that an edge shows for a name."""
-        host = self.edges[edge]
-        address = host.ingress_address if name in host.ingress_names else host.address
+    def served(self, address: str, name: str) -> dict[str, str]:
+        """Return `issuer`, `serial` and `names` of the certificate that an address shows for a name."""
         show = f"openssl s_client -connect {address}:443 -servername {name} </dev/null 2>/dev/null"
         text = self._world(f"{show} | openssl x509 -noout -issuer -serial -ext subjectAltName")
         return {
@@ -108,10 +101,13 @@ class Authority:
             "names": " ".join(re.findall(r"DNS:([^,\s]+)", text)),
         }
 
+    def verify(self, address: str, name: str) -> None:
+        """Raise AssertionError unless a client that trusts only the root accepts an address for a name."""
+        options = f"--cacert {TRUSTED}/pebble.crt --resolve {name}:443:{address}"
+        self._world(f"curl -sS -o /dev/null {options} https://{name}/")
+
     def _trust(self, host: str) -> None:
-        # The probes read the list of CAs when they start.
-        command = "update-ca-certificates --fresh >/dev/null 2>&1; systemctl try-restart 'tandem-blackbox-exporter*'"
-        self.lab.run(host, command, timeout=120).check_returncode()
+        self.lab.run(host, "update-ca-certificates --fresh", timeout=120, check=True)
 
     def _world(self, command: str, stdin: str | None = None, timeout: float = 60) -> str:
         done = self.lab.run("world", command, input=stdin, timeout=timeout)

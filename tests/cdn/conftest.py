@@ -1,4 +1,4 @@
-"""These run on the lab that is up and deployed: `make cdn`."""
+"""A CDN in front of the edges."""
 
 from __future__ import annotations
 
@@ -73,10 +73,6 @@ class Cdn:
         )
         assert started.returncode == 0, started.stderr
 
-    def stop(self) -> None:
-        """Remove it."""
-        self.lab.run("world", f"systemctl stop cdn; rm -rf {FOLDER}").check_returncode()
-
     def ask(self, path: str, *options: str) -> Answer:
         """Request a path as a user of the CDN."""
         return ask(self.lab, "world", f"http://127.0.0.1:{PORT}{path}", "-H", f"Host: {self.name}", *options)
@@ -103,7 +99,4 @@ def cdn(lab, logs):
     running.start()
     done = playbook("site.yml", "--tags", "nginx", "-e", running.variables, log=logs / "on.log")
     assert done.rc == 0, done.output[-4000:]
-    yield running
-    done = playbook("site.yml", "--tags", "nginx", log=logs / "off.log")
-    running.stop()
-    assert done.rc == 0, done.output[-4000:]
+    return running

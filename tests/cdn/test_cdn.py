@@ -6,9 +6,13 @@ import json
 import re
 import time
 
+import pytest
+
 from tests.cdn.conftest import PORT, ask
 from tests.support.hosts import EDGES, WITNESS
 from tests.support.playbook import playbook
+
+pytestmark = pytest.mark.lab("shop")
 
 FORGED = "203.0.113.66"
 PRIVATE = ("/cart", "/orders", "/users/me", "/en/login", "/")
