@@ -14,18 +14,14 @@ from pathlib import Path
 
 from lab import base, mirror
 
-PACKAGES = (
-    *("ca-certificates", "default-jdk-headless", "libpostgresql-jdbc-java", "php-cli", "php-pgsql"),
-    *("elixir", "erlang-p1-pgsql", "ruby", "ruby-pg", "ruby-webrick"),
-)
 OPTIONS = (
     *("--mode=root", "--variant=minbase", '--aptopt=Apt::Install-Recommends "false"'),
     *("--dpkgopt=path-exclude=/usr/share/doc/*", "--dpkgopt=path-exclude=/usr/share/locale/*"),
 )
 
 
-def layer(packages: Sequence[str] = PACKAGES) -> bytes:
-    """Return Debian with these packages; by default with Ruby, PHP, Java and Elixir."""
+def layer(packages: Sequence[str]) -> bytes:
+    """Return Debian with these packages."""
     options = (*OPTIONS, f"--include={','.join(packages)}")
 
     def make(archive: Path) -> None:

@@ -1,11 +1,12 @@
-"""Create server groups in pgAdmin as a browser does: client.py ADDRESS EDGES EMAIL PASSWORD SECONDS.
+"""Create server groups in pgAdmin as a browser does: client.py ADDRESS EDGE EMAIL PASSWORD.
 
-Prints a line for each group that pgAdmin acknowledged.
+Prints the name of each group that pgAdmin acknowledged, until its input ends.
 """
 
 import http.cookiejar
 import json
 import re
+import select
 import socket
 import sys
 import time
@@ -13,8 +14,8 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
-ADDRESS, EDGES, EMAIL, PASSWORD, SECONDS = sys.argv[1:]
-RECORDS = [(socket.AF_INET, socket.SOCK_STREAM, 6, "", (edge, 443)) for edge in EDGES.split(",")]
+ADDRESS, EDGE, EMAIL, PASSWORD = sys.argv[1:]
+RECORDS = [(socket.AF_INET, socket.SOCK_STREAM, 6, "", (EDGE, 443))]
 socket.getaddrinfo = lambda *_, **__: RECORDS  # the lab's name servers know only the catalog's names
 
 
@@ -44,15 +45,14 @@ class Session:
         assert answer["node"]["label"] == name
 
 
-session, number, end = None, 0, time.monotonic() + float(SECONDS)
-while time.monotonic() < end:
+session, number = None, 0
+while not select.select([sys.stdin], [], [], 0.2)[0]:
     number += 1
     try:
         session = session or Session()
-        session.create(f"{SECONDS}-{number}")
-        print(json.dumps({"t": time.time(), "group": f"{SECONDS}-{number}"}), flush=True)
+        session.create(f"group-{number}")
+        print(f"group-{number}", flush=True)
     except (OSError, ValueError, TypeError, KeyError) as error:
         # Sessions are files on each host: another host asks for a new login.
         print(f"{time.time():.1f} {error!r}", file=sys.stderr, flush=True)
         session = None
-    time.sleep(0.2)

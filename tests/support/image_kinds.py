@@ -1,28 +1,41 @@
-"""Images with the habits of real ones, from packages: fixed ports, entrypoints, migrations at the start."""
+"""Images from packages, with the habits of real ones: fixed ports, entrypoints, migrations at the start."""
 
 from __future__ import annotations
 
 import tarfile
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
 from tests.support import image_base, images
 from tests.support.playbook import ROOT
 
 APPS = ROOT / "tests/e2e/apps/habits"
-PACKAGES = (
-    *("ca-certificates", "default-jre-headless", "gosu", "libjemalloc2", "miniflux", "nginx", "nodejs"),
+PLAIN = ROOT / "tests/e2e/apps/images"
+# The packages in the lowest layer of SCRIPTS, and of APPLICATIONS.
+SMALL = (
+    "ca-certificates",
+    "gosu",
+    "nginx",
+    "php-cli",
+    "php-fpm",
+    "php-pgsql",
+    "ruby",
+    "ruby-pg",
+    "ruby-webrick",
+)
+LARGE = (
     *(
-        "php-fpm",
-        "php-pgsql",
-        "puma",
-        "ruby-activerecord",
-        "ruby-pg",
-        "ruby-rackup",
-        "ruby-railties",
-        "tzdata",
+        "ca-certificates",
+        "default-jre-headless",
+        "elixir",
+        "erlang-p1-pgsql",
+        "libjemalloc2",
+        "miniflux",
+        "nodejs",
     ),
+    *("puma", "ruby-activerecord", "ruby-pg", "ruby-rackup", "ruby-railties", "tzdata"),
 )
 NEXT = """export NEXT_TELEMETRY_DISABLED=1
 npm install --no-audit --no-fund && npx next build
@@ -30,7 +43,7 @@ mkdir root && mv .next/standalone root/app && mv .next/static root/app/.next/sta
 """
 SPRING = "mvn --quiet --batch-mode -Dmaven.test.skip package; mkdir root; mv target/notes-1.jar root/app.jar"
 PATH = "PATH=/usr/local/bin:/usr/sbin:/usr/bin"
-UPLOADS = "/srv/rails"
+UPLOADS, VOLUME = "/srv/rails", "/srv/ruby"
 OWNER = {"local_port": True, "as_owner": True, "pool": 2}
 
 
@@ -43,8 +56,7 @@ class Kind:
     entry: Mapping[str, Any]
 
 
-def _files(name: str, place: str) -> dict[str, bytes]:
-    folder = APPS / name
+def _files(folder: Path, place: str) -> dict[str, bytes]:
     return {
         f"{place}/{path.relative_to(folder)}": path.read_bytes()
         for path in folder.rglob("*")
@@ -53,7 +65,7 @@ def _files(name: str, place: str) -> dict[str, bytes]:
 
 
 def _rails() -> bytes:
-    return images.layer({**_files("rails", "rails"), "rails/storage/uploads": images.FOLDER})
+    return images.layer({**_files(APPS / "rails", "rails"), "rails/storage/uploads": images.FOLDER})
 
 
 def _fpm() -> bytes:
@@ -66,34 +78,35 @@ def _fpm() -> bytes:
         images.member(f"var/log/nginx/{name}.log", tarfile.SYMTYPE, linkname=target)
         for name, target in (("access", "/dev/stdout"), ("error", "/dev/stderr"))
     ]
-    return images.layer({**_files("fpm", "var/www"), **files}, links)
+    return images.layer({**_files(APPS / "fpm", "var/www"), **files}, links)
 
 
-KINDS = {
-    "rails": Kind(
-        _rails,
+SCRIPTS = {
+    "ruby": Kind(
+        lambda: images.layer(_files(PLAIN / "ruby", "app")),
+        {"Cmd": ["ruby", "app.rb"], "WorkingDir": "/app", "StopSignal": "SIGTERM", "User": "www-data"},
         {
-            "Entrypoint": ["/rails/bin/docker-entrypoint"],
-            "Cmd": ["./bin/rails", "server"],
-            "Env": [PATH, "RAILS_ENV=production", "LD_PRELOAD=libjemalloc.so.2"],
-            "WorkingDir": "/rails",
-            "User": "1000:1000",
+            "health": "tcp",
+            "database": {"pool": 2, "migrate": ["ruby", "app.rb", "migrate"]},
+            "writable": ["/app/tmp"],
+            "volumes": [f"{VOLUME}:/app/storage"],
         },
+    ),
+    "php": Kind(
+        lambda: images.layer(_files(PLAIN / "php", "app")),
+        {"Cmd": ["/bin/sh", "-c", "php -S 127.0.0.1:$PORT index.php"], "WorkingDir": "/app"},
         {
-            "container_port": 3000,
-            "health": "/up",
-            "secrets": ["secret_key_base"],
-            "environment": {"SECRET_KEY_BASE": "${secret:secret_key_base}"},
-            "writable": ["/rails/log", "/rails/tmp"],
-            "volumes": [f"{UPLOADS}:/rails/storage"],
-            "database": OWNER
-            | {"others": ["cache", "queue", "cable"], "migrate": ["./bin/rails", "db:prepare"]},
+            "autoscale": {"min": 1, "max": 2, "metric": "request_rate", "per_instance": 5},
+            "health": "tcp",
+            "database": {"pool": 2, "migrate": ["php", "index.php", "migrate"]},
+            "environment": {"PHP_CLI_SERVER_WORKERS": "4"},
         },
     ),
     "fpm": Kind(
         _fpm,
         {"Entrypoint": ["/var/www/entrypoint"], "Env": [PATH], "StopSignal": "SIGQUIT", "User": "www-data"},
         {
+            "instances": 2,
             "container_port": 80,
             "health": "/",
             "writable": ["/var/lib/nginx", "/var/www/storage"],
@@ -108,6 +121,29 @@ KINDS = {
             },
         },
     ),
+}
+APPLICATIONS = {
+    "rails": Kind(
+        _rails,
+        {
+            "Entrypoint": ["/rails/bin/docker-entrypoint"],
+            "Cmd": ["./bin/rails", "server"],
+            "Env": [PATH, "RAILS_ENV=production", "LD_PRELOAD=libjemalloc.so.2"],
+            "WorkingDir": "/rails",
+            "User": "1000:1000",
+        },
+        {
+            "instances": 2,
+            "container_port": 3000,
+            "health": "/up",
+            "secrets": ["secret_key_base"],
+            "environment": {"SECRET_KEY_BASE": "${secret:secret_key_base}"},
+            "writable": ["/rails/log", "/rails/tmp"],
+            "volumes": [f"{UPLOADS}:/rails/storage"],
+            "database": OWNER
+            | {"others": ["cache", "queue", "cable"], "migrate": ["./bin/rails", "db:prepare"]},
+        },
+    ),
     "next": Kind(
         lambda: image_base.built(APPS / "next", NEXT),
         {
@@ -116,10 +152,10 @@ KINDS = {
             "WorkingDir": "/app",
         },
         {
+            "instances": 2,
             "container_port": 3000,
             "health": "tcp",
             "writable": ["/app/.next"],
-            "calls": ["fpm"],
             "isolated": True,
         },
     ),
@@ -127,6 +163,7 @@ KINDS = {
         lambda: image_base.built(APPS / "spring", SPRING),
         {"Entrypoint": ["java", "-jar", "/app.jar"], "Env": [PATH], "Volumes": {"/tmp": {}}},
         {
+            "instances": 2,
             "container_port": 8080,
             "health": "/",
             "database": OWNER,
@@ -136,10 +173,20 @@ KINDS = {
             },
         },
     ),
+    "elixir": Kind(
+        lambda: images.layer(_files(PLAIN / "elixir", "app")),
+        {"Cmd": ["iex"], "WorkingDir": "/app", "Env": ["LANG=C.UTF-8"]},
+        {
+            "command": ["elixir", "app.exs"],
+            "health": "tcp",
+            "database": {"pool": 2, "local_port": True, "migrate": ["elixir", "app.exs", "migrate"]},
+        },
+    ),
     "miniflux": Kind(
         lambda: images.layer({}),
         {"Cmd": ["/usr/bin/miniflux"], "Env": ["LISTEN_ADDR=0.0.0.0:8080"], "User": "65534"},
         {
+            "instances": 2,
             "container_port": 8080,
             "health": "/healthcheck",
             "database": OWNER | {"tls": False},
