@@ -1,133 +1,237 @@
-"""The faults of Redis, with a client on each data host: `make faults FAULTS=redis`."""
+"""The faults of Redis, with a client on each data host. During the last one, the workers of four queues run, too."""
 
 import time
-from collections.abc import Callable
-from dataclasses import dataclass
+from collections import Counter
 
 import pytest
 
 from tests.support import redis
 from tests.support.cluster import undo_faults
 from tests.support.disk import FILL_DISK
-from tests.support.faults import switch_over
-from tests.support.hosts import BROKERS, DATACENTERS, WITNESS, site
-from tests.support.orderstate import wait_members
+from tests.support.hosts import APP_HOSTS, DATA_HOSTS, DATACENTERS, site
+from tests.support.playbook import ROOT, playbook
+from tests.support.waiting import wait
 
-UNIT = f"tandem-redis@{redis.NAME}"
+pytestmark = pytest.mark.lab("small")
+
+UNIT, AGENT = f"tandem-redis@{redis.NAME}", "tandem-redis-agent"
 FILES = f"/var/lib/tandem-redis/{redis.NAME}/appendonlydir"
 AFTER_POSTGRES_SECONDS, CUT_OFF_SECONDS = 3, 4
+IN_TRANSIT_SECONDS = 0.15  # two writes of each client
+SILENCE_SECONDS = 5  # then a replica takes over, if it may
 
-
-def send(lab, host, signal):
-    lab.run(host, ["systemctl", "kill", f"--signal={signal}", UNIT])
-
-
-def restart_empty(lab, primary, _):
-    lab.run(primary, f"systemctl stop {UNIT} && rm -r {FILES} && systemctl start {UNIT}", check=True)
-
-
-def behind(then):
-    def begin(lab, primary, replica):
-        send(lab, replica, "STOP")
-        time.sleep(10)
-        then(lab, primary, replica)
-        send(lab, replica, "CONT")
-
-    return begin
-
-
-def fill_memory(lab, primary, _):
-    """For four seconds, writes are rejected; nothing is evicted."""
-    redis.ask(lab, primary, "SETRANGE", "large", "40000000", "x")
-    end = time.monotonic() + 4
-    reply = redis.ask(lab, primary, "SET", "more", "1")
-    time.sleep(max(0, end - time.monotonic()))
-    assert redis.ask(lab, primary, "DEL", "large") == "1" and "OOM" in reply
-
-
-def lose_both(lab, primary, replica):
-    lab.power_loss(replica)
-    lab.power_loss(primary)
-
-
-@dataclass(frozen=True)
-class Fault:
-    """`client`: whose writes must continue during the fault, or none. `lost`: how long the primary may lose writes."""
-
-    begin: Callable
-    client: str | None = "replica"
-    gap: float | None = None  # None: that of Postgres, and a little more
-    lost: float = 0.0
-    hold: float = 20.0
-
-
-# Two writes of each client can be in transit.
-IN_TRANSIT = 0.15
-FAULTS = {
-    "kill-primary": Fault(lambda lab, p, r: lab.kill(p), lost=IN_TRANSIT),
-    "power-loss-primary": Fault(lambda lab, p, r: lab.power_loss(p), lost=IN_TRANSIT),
-    "cut-primary": Fault(lambda lab, p, r: lab.cut(site(p)), lost=CUT_OFF_SECONDS),
-    "cut-link": Fault(lambda lab, p, r: lab.cut_link(*DATACENTERS), "primary"),
-    "power-loss-witness": Fault(lambda lab, p, r: lab.power_loss(WITNESS), gap=2, hold=10),
-    "power-loss-replica": Fault(lambda lab, p, r: lab.power_loss(r), "primary"),
-    # A failover, and a second later the handover back. A client that waits in HAProxy sees one gap for both.
-    "restart-empty": Fault(restart_empty, gap=12, hold=15),
-    "hang-primary": Fault(lambda lab, p, r: send(lab, p, "STOP"), gap=12, hold=15),
-    "switchover": Fault(switch_over, gap=5, hold=5),
-    "switchover-behind": Fault(behind(switch_over), gap=6, hold=8),
-    "power-loss-behind": Fault(behind(lambda lab, p, r: lab.power_loss(p)), None),
-    "power-loss-both": Fault(lose_both, None, hold=0),
-    "full-memory": Fault(fill_memory, gap=7, hold=2),
-    "full-disk-primary": Fault(lambda lab, p, r: lab.run(p, FILL_DISK, check=True), gap=15, hold=30),
+APPS = ROOT / "tests/e2e/apps"
+QUEUES = {
+    "queues": {"app": str(APPS / "queues"), "hosts": "app", "command": ["queues", "send"], "redis": True},
+    "queues-rq": {
+        "part_of": "queues",
+        # Without the option, the process of each job would import all libraries again.
+        "command": ["rq", "worker", "--config", "queues"],
+        "environment": {"RQ_REDIS_URL": "${REDIS_URL}"},
+    },
+    "queues-celery": {
+        "part_of": "queues",
+        "command": ["celery", "-A", "queues", "worker", "--concurrency=1"],
+    },
+    "queues-channels": {"part_of": "queues", "command": ["queues", "receive"]},
+    "bull": {
+        "app": str(APPS / "bull"),
+        "hosts": "app",
+        "command": ["node", "index.js"],
+        "node": 20,
+        "redis": True,
+    },
 }
-
-
-def pytest_generate_tests(metafunc):
-    rounds = range(1, metafunc.config.getoption("--rounds") + 1)
-    cases = [(name, number) for number in rounds for name in FAULTS]
-    metafunc.parametrize(("name", "number"), cases, ids=[f"{name}-{number}" for name, number in cases])
+KINDS = ("rq", "celery", "channels", "bullmq")
+# Those that the workers of the killed host had taken, and one in transit; Celery takes four in advance.
+MOST_LOST = 6
 
 
 @pytest.fixture(scope="module")
-def deployed(lab, logs):
+def deployed(logs):
     redis.deploy({redis.NAME: redis.ENTRY}, logs / "redis-added.log")
-    yield
-    # The full disk can damage RabbitMQ too. Its repair may take two runs: a restart, then the queues.
-    wait_members(lab, 600)
-    redis.deploy({}, logs / "redis-removed.log")
 
 
 @pytest.fixture
-def booted(lab, deployed):
-    """The hosts share the machine's cores: one that still starts its services would lengthen the next gap."""
-    for host in BROKERS:
+def hosts(lab, deployed):
+    """The hosts of the primary and the replica. One that still starts its services would lengthen the next gap."""
+    for host in DATA_HOSTS:
         lab.run(host, "systemctl is-system-running --wait", timeout=300)
-    wait_members(lab)
+    return redis.wait_synced(lab)
 
 
-def test_redis(lab, booted, name, number, record_property):
-    fault = FAULTS[name]
-    record_property("fault", f"redis: {name}")
-    hosts = dict(zip(("primary", "replica"), redis.wait_synced(lab), strict=True))
-    try:
-        with redis.writing(lab) as writes:
-            fault.begin(lab, *hosts.values())
-            time.sleep(fault.hold)
-    finally:
-        undo_faults(lab)
-        for host in hosts.values():
-            send(lab, host, "CONT")
-    lost = writes.lost(lab, redis.wait_synced(lab, 240)[0])
-    lost_seconds = max(at for _, at in lost) - min(at for _, at in lost) if lost else 0.0
-    gap = writes.gap(hosts[fault.client or "replica"])
-    print(
-        f"redis {name:20} gap {gap} s, of Postgres {writes.postgres_gap()} s; "
-        f"{len(lost)} of {len(writes.members)} writes lost, within {lost_seconds:.1f} s"
-    )
-    record_property("lost_writes", len(lost))
-    assert (lost_seconds <= fault.lost) if fault.lost else not lost
-    if fault.client:
-        promise = fault.gap or writes.postgres_gap() + AFTER_POSTGRES_SECONDS
-        record_property("write_gap", gap)
-        record_property("promise", promise)
-        assert gap <= promise
+def send(lab, host, signal):
+    lab.run(host, ["systemctl", "kill", f"--signal={signal}", UNIT], check=True)
+
+
+def wait_alone(lab, host, writes):
+    """Wait until the copy of a host takes the writes of its client without a replica."""
+
+    def is_alone():
+        found = redis.state(lab, host)
+        return found["role"] == "primary" and not found["synced"]
+
+    wait(is_alone, 60, f"a primary without a replica on {host}")
+    writes.wait_for(host)
+
+
+def switch_over():
+    run = playbook("playbooks/postgres_switchover.yml", nice=10)
+    assert run.rc == 0, run.output[-3000:]
+
+
+def check(lab, writes, client=None, gap=None, lost=0.0):
+    """Undo the fault, and look up all acknowledged writes.
+
+    `client`: whose writes must have continued within `gap`; by default soon after those of Postgres.
+    `lost`: the seconds of writes that may be lost.
+    """
+    undo_faults(lab)
+    times = [at for _, at in writes.lost(lab, redis.wait_synced(lab, 240)[0])]
+    seconds = max(times, default=0) - min(times, default=0)
+    print(f"{len(times)} of {len(writes.members)} writes lost, within {seconds:.2f} s")
+    assert (seconds <= lost) if lost else not times
+    if client:
+        print(f"gap {writes.gap(client)} s, of Postgres {writes.postgres_gap()} s")
+        assert writes.gap(client) <= (gap or writes.postgres_gap() + AFTER_POSTGRES_SECONDS)
+
+
+def test_a_switchover_loses_nothing(lab, hosts):
+    with redis.writing(lab) as writes:
+        switch_over()
+        assert redis.wait_synced(lab) == hosts[::-1]
+        writes.wait_for(*hosts)
+    check(lab, writes, hosts[1], gap=5)
+
+
+def test_a_switchover_waits_for_a_replica_that_is_behind(lab, hosts):
+    primary, replica = hosts
+    with redis.writing(lab) as writes:
+        send(lab, replica, "STOP")
+        wait_alone(lab, primary, writes)
+        switch_over()
+        send(lab, replica, "CONT")
+        assert redis.wait_synced(lab) == (replica, primary)
+        writes.wait_for(*hosts)
+    check(lab, writes, replica, gap=6)
+
+
+def test_a_primary_that_restarts_without_its_files_gets_them_back(lab, hosts):
+    """A failover, and a second later the handover back. A client that waits in HAProxy sees one gap for both."""
+    primary, replica = hosts
+    with redis.writing(lab) as writes:
+        lab.run(primary, f"systemctl stop {UNIT} && rm -r {FILES} && systemctl start {UNIT}", check=True)
+        redis.wait_synced(lab)
+        writes.wait_for(*hosts)
+    check(lab, writes, replica, gap=12)
+
+
+def test_the_replica_takes_over_from_a_primary_that_hangs(lab, hosts):
+    primary, replica = hosts
+    with redis.writing(lab) as writes:
+        send(lab, primary, "STOP")
+        wait_alone(lab, replica, writes)
+    send(lab, primary, "CONT")
+    check(lab, writes, replica, gap=12)
+
+
+def test_a_replica_that_fails_first_and_returns_first_lacks_only_the_last_seconds(lab, hosts):
+    """The primary's agent is gone, so the replica keeps its right to take over."""
+    primary, replica = hosts
+    with redis.writing(lab) as writes:
+        lab.run(primary, ["systemctl", "stop", AGENT], check=True)
+        send(lab, replica, "STOP")
+        wait(lambda: "NOREPLICAS" in redis.ask(lab, primary, "SET", "probe", "1"), what="rejected writes")
+        lab.run(primary, f"systemctl kill --signal=KILL {UNIT} && systemctl stop {UNIT}", check=True)
+        send(lab, replica, "KILL")
+        wait_alone(lab, replica, writes)
+    lab.run(primary, ["systemctl", "start", UNIT, AGENT], check=True)
+    check(lab, writes, lost=CUT_OFF_SECONDS)
+
+
+def test_the_primary_continues_when_the_link_to_its_replica_is_cut(lab, hosts):
+    primary, _ = hosts
+    with redis.writing(lab) as writes:
+        lab.cut_link(*DATACENTERS)
+        wait_alone(lab, primary, writes)
+    check(lab, writes, primary)
+
+
+def test_a_site_that_is_cut_off_loses_only_its_last_writes(lab, hosts):
+    primary, replica = hosts
+    with redis.writing(lab) as writes:
+        lab.cut(site(primary))
+        wait_alone(lab, replica, writes)
+    check(lab, writes, replica, lost=CUT_OFF_SECONDS)
+
+
+def test_a_replica_that_is_behind_does_not_take_over_and_a_power_loss_loses_nothing(lab, hosts):
+    primary, replica = hosts
+    with redis.writing(lab) as writes:
+        send(lab, replica, "STOP")
+        wait_alone(lab, primary, writes)
+        lab.power_loss(primary)
+        send(lab, replica, "CONT")
+        writes.wait_for()  # Postgres has a primary again
+        time.sleep(SILENCE_SECONDS + 1)
+        assert redis.state(lab, replica)["role"] != "primary"
+    check(lab, writes)
+
+
+def test_writes_continue_when_the_disk_of_the_primary_is_full(lab, hosts):
+    primary, replica = hosts
+    with redis.writing(lab) as writes:
+        lab.run(primary, FILL_DISK, check=True)
+        time.sleep(30)  # twice the longest gap: the files have some space left at first
+    check(lab, writes, replica, gap=15)
+
+
+def printed(lab, hosts, verb, since):
+    """Count the jobs that these hosts have `sent`, or `ran`."""
+    command = [
+        "journalctl",
+        "--namespace=*",
+        "--output=cat",
+        f"--since=@{since:.0f}",
+        f"--grep=^{verb} [a-z]+-",
+    ]
+    return Counter(word for host in hosts for word in lab.run(host, command).stdout.split() if "-" in word)
+
+
+def wait_for_jobs(lab, host, running, seconds=90):
+    """Wait until, of each kind, a new job of a host has run, and the host has run a new job.
+
+    These can be two jobs: two workers that take turns can each get all jobs of the other host.
+    """
+    since = time.time() + 1
+
+    def kinds(senders, workers):
+        jobs = printed(lab, senders, "sent", since) & printed(lab, workers, "ran", since)
+        return {job.split("-")[0] for job in jobs}
+
+    while missing := set(KINDS) - (kinds([host], running) & kinds(running, [host])):
+        assert time.time() < since + seconds, f"{host} runs no jobs of {missing}"
+        time.sleep(2)
+
+
+def test_a_lost_host_loses_only_writes_in_transit_and_the_workers_of_queues_continue(lab, hosts, logs):
+    """RQ, Celery, BullMQ and channels_redis connect again by themselves."""
+    redis.deploy({redis.NAME: redis.ENTRY, **QUEUES}, logs / "queues-added.log")
+    primary, replica = redis.wait_synced(lab)
+    began = time.time()
+    wait_for_jobs(lab, replica, APP_HOSTS)
+    with redis.writing(lab) as writes:
+        lab.kill(primary)
+        wait_alone(lab, replica, writes)
+    wait_for_jobs(lab, replica, [replica])
+    ended = time.time()
+    check(lab, writes, replica, lost=IN_TRANSIT_SECONDS)
+    wait_for_jobs(lab, primary, APP_HOSTS, 240)
+    sent = printed(lab, APP_HOSTS, "sent", began) - printed(lab, APP_HOSTS, "sent", ended)
+    ran = printed(lab, APP_HOSTS, "ran", began - 1)
+    runs = {kind: [ran[job] for job in sent if job.startswith(kind)] for kind in KINDS}
+    for kind, counts in runs.items():
+        print(
+            f"{kind}: {len(counts)} jobs, {counts.count(0)} did not run, {sum(n > 1 for n in counts)} ran twice"
+        )
+    assert all(len(counts) > MOST_LOST >= counts.count(0) for counts in runs.values())

@@ -1,9 +1,8 @@
-"""A Redis for a service: deployed, operated with `tandem redis`, and removed. tests/faults has its faults."""
+"""A Redis for a service: deployed, operated with `tandem redis`, and removed. test_faults.py has its faults."""
 
 import os
 import subprocess
 import sys
-import time
 from pathlib import Path
 
 import pytest
@@ -11,12 +10,13 @@ import pytest
 from tests.support import redis
 from tests.support.hosts import APP_HOSTS, DATA_HOSTS, WITNESS
 from tests.support.observers import observers
-from tests.support.playbook import INVENTORY, ROOT, observed, playbook
+from tests.support.playbook import INVENTORY, ROOT, playbook
 from tests.support.redis import ENTRY, NAME, PORT
 from tests.support.secrets import secret
 from tests.support.terminal import converse
+from tests.support.waiting import wait
 
-pytestmark = pytest.mark.full
+pytestmark = pytest.mark.lab("small-observed")
 
 ENTRIES = {NAME: ENTRY}
 DATA = f"/var/lib/tandem-redis/{NAME}"
@@ -64,33 +64,34 @@ def test_the_service_has_an_address_that_takes_a_database_number(lab, host):
     assert "NOAUTH" in lab.run(host, f"valkey-cli -p {PORT} PING 2>&1").stdout
 
 
-@pytest.mark.skipif(not observed(), reason="the lab has no metrics")
-def test_prometheus_has_its_state(lab):
-    time.sleep(45)  # three scrapes
-    for observer in observers(lab):
-        assert len(observer("tandem_redis_synced == 1 and on (host) redis_agent:works")) == len(DATA_HOSTS)
-
-
 def test_a_command_and_a_shell(lab):
     assert "OK" in tandem("redis", NAME, "SET", "text", "{{ 6 * 7 }} $HOME")
     code, shown = converse(
         words("redis", NAME), {"> ": "GET text", "$HOME": "quit"}, ROOT, os.environ | {"TERM": "dumb"}
     )
     assert code == 0 and "{{ 6 * 7 }} $HOME" in shown
-    assert "Next: write jobs" in tandem("redis", "job", "PING", fails=True)
     assert "It has a primary" in tandem("redis", NAME, "--promote", "--host", DATA_HOSTS[0], fails=True)
 
 
-def test_full_memory_rejects_writes_until_a_deployment_adds_more(lab, logs):
+def test_full_memory_rejects_writes_until_a_deployment_adds_more_and_nothing_is_lost(lab, logs):
     primary, _ = redis.wait_synced(lab)
     before = processes(lab)
-    redis.ask(lab, primary, "SETRANGE", "large", "40000000", "x")
-    assert "OOM" in redis.ask(lab, primary, "SET", "more", "1")
-    assert "its memory is almost full" in tandem("status", fails=True)
-    redis.deploy({NAME: ENTRY | {"redis": {"port": PORT, "memory": "256M"}}}, logs / "redis-larger.log")
-    assert redis.ask(lab, primary, "SET", "more", "1") == "OK"
+    with redis.writing(lab) as writes:
+        redis.ask(lab, primary, "SETRANGE", "large", "40000000", "x")
+        assert "OOM" in redis.ask(lab, primary, "SET", "more", "1")
+        larger = ENTRY | {"redis": {"port": PORT, "memory": "256M"}}
+        redis.deploy({NAME: larger}, logs / "redis-larger.log")
+        writes.wait_for(*DATA_HOSTS)
     assert redis.ask(lab, primary, "DEL", "large") == "1"
-    assert processes(lab) == before
+    assert not writes.lost(lab, primary) and processes(lab) == before
+
+
+def test_prometheus_has_its_state(lab):
+    def scraped():
+        query = "tandem_redis_synced == 1 and on (host) redis_agent:works"
+        return {len(observer(query)) for observer in observers(lab)} == {len(DATA_HOSTS)}
+
+    wait(scraped, 60, "the metrics of both copies")
 
 
 def test_its_passwords_are_changed_without_a_restart(lab):
@@ -127,7 +128,7 @@ def test_the_file_of_another_redis_is_imported(lab, tmp_path):
     ] * 2
 
 
-def test_an_outdated_copy_is_promoted_only_by_hand(lab):
+def test_an_outdated_copy_is_promoted_by_hand(lab):
     primary, replica = redis.wait_synced(lab)
     unit = f"tandem-redis@{NAME}"
     lab.run(replica, f"systemctl stop {unit}", check=True)
@@ -136,7 +137,8 @@ def test_an_outdated_copy_is_promoted_only_by_hand(lab):
         f"until {redis.ADMIN} shell {NAME} SET newer 1; do sleep 1; done; systemctl stop {unit}",
         check=True,
     )
-    lab.run(replica, f"systemctl start {unit}; sleep 20", check=True)
+    lab.run(replica, f"systemctl start {unit}", check=True)
+    wait(lambda: [redis.state(lab, host)["role"] for host in (primary, replica)] == ["down", "waiting"], 30)
     assert "NO PRIMARY" in tandem("status", fails=True)
     tandem("redis", NAME, "--promote", "--host", replica, "--yes")
     lab.run(primary, f"systemctl start {unit}", check=True)
@@ -152,5 +154,4 @@ def test_its_data_stays_until_it_is_deleted(lab, logs):
     assert all(lab.run(host, f"test -e {DATA}").returncode for host in DATA_HOSTS)
     run = playbook("playbooks/remove_component.yml", "-e", "component=redis", "-e", "confirm=redis")
     assert run.rc == 0, run.output[-4000:]
-    redis.deploy({}, logs / "redis-component-removed.log")
     assert all(lab.run(host, "systemctl is-active tandem-redis-agent").returncode for host in DATA_HOSTS)

@@ -7,6 +7,7 @@ import subprocess
 import tempfile
 import time
 import uuid
+from collections import Counter
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
@@ -21,6 +22,7 @@ from tests.support.cluster import primary, wait_settled
 from tests.support.hosts import DATA_HOSTS
 from tests.support.playbook import ROOT, Run, playbook
 from tests.support.secrets import secret
+from tests.support.waiting import wait
 
 NAME, PORT = "jobs", 26100
 # A service that does nothing itself.
@@ -76,13 +78,43 @@ def wait_synced(lab: Lab, seconds: float = 120) -> tuple[str, str]:
         time.sleep(0.5)
 
 
+def state(lab: Lab, host: str) -> dict[str, Any]:
+    """Return what the agent of a host reports about its copy."""
+    return dict(json.loads(lab.run(host, ["cat", str(STATUS)], check=True).stdout)["instances"][NAME])
+
+
 @dataclass
 class Writes:
-    """What the clients were acknowledged: the host and the time of each member, and by host the times of commits."""
+    """What the clients were acknowledged: the host and the time of each member, and the times of commits.
 
+    `folder` has the output of each host's client.
+    """
+
+    folder: Path
     members: dict[str, tuple[str, float]] = field(default_factory=dict)
     commits: list[float] = field(default_factory=list)
     ended: float = 0.0
+
+    def read(self) -> None:
+        """Take over all complete lines that the clients have printed."""
+        self.commits = []
+        for host in DATA_HOSTS:
+            for kind, member, at in map(str.split, (self.folder / host).read_text().split("\n")[:-1]):
+                if kind == "redis":
+                    self.members[member] = (host, float(at))
+                else:
+                    self.commits.append(float(at))
+
+    def wait_for(self, *hosts: str) -> None:
+        """Wait for a further commit in Postgres, and for a second of further writes on each of these hosts."""
+        since = time.time()
+
+        def written() -> bool:
+            self.read()
+            counts = Counter(host for host, at in self.members.values() if at > since)
+            return max(self.commits, default=0) > since and all(counts[host] >= 20 for host in hosts)
+
+        wait(written, 60, f"a commit, and writes on {hosts}")
 
     def gap(self, host: str) -> float:
         """Return the longest time without a write on a host, in seconds."""
@@ -106,9 +138,9 @@ def _longest(times: list[float], end: float) -> float:
 @contextmanager
 def writing(lab: Lab) -> Iterator[Writes]:
     """Write on each data host until the block ends; then the result is complete. It survives the loss of a host."""
-    program, writes = Path(__file__).with_name("redis_writer.py").read_text(), Writes()
+    program = Path(__file__).with_name("redis_writer.py").read_text()
     with tempfile.TemporaryDirectory() as folder:
-        processes = []
+        processes, writes = [], Writes(Path(folder))
         for host in DATA_HOSTS:
             command = ["python3", "-c", program, str(PORT), uuid.uuid4().hex[:8]]
             with Path(folder, host).open("w") as output:
@@ -118,16 +150,10 @@ def writing(lab: Lab) -> Iterator[Writes]:
             print(secret(f"redis/{NAME}/service"), file=process.stdin, flush=True)
             processes.append(process)
         try:
-            time.sleep(4)
+            writes.wait_for(*DATA_HOSTS)
             yield writes
-            time.sleep(3)
         finally:
             writes.ended = time.time()
             for process in processes:
                 process.communicate(timeout=60)
-        for host in DATA_HOSTS:
-            for kind, member, at in map(str.split, Path(folder, host).read_text().splitlines()):
-                if kind == "redis":
-                    writes.members[member] = (host, float(at))
-                else:
-                    writes.commits.append(float(at))
+        writes.read()
