@@ -4,10 +4,13 @@ import time
 
 import pytest
 
-from tests.support.cluster import primary, psql, standby, undo_faults, wait_settled
-from tests.support.faults import Fault, boot, run_fault, switch_over
+from tests.support.cluster import is_promoted, primary, psql, standby, undo_faults, wait_settled
+from tests.support.faults import FAILOVER_SECONDS, NOTES, boot, switch_over, wait_whole, writing
 from tests.support.hosts import DATA_HOSTS
-from tests.support.playbook import playbook
+from tests.support.playbook import play
+from tests.support.waiting import wait
+
+pytestmark = [pytest.mark.lab("small"), pytest.mark.independent]
 
 # The other one has a repository of the backups, and Postgres keeps WAL that is not in both.
 HOST = DATA_HOSTS[0]
@@ -22,12 +25,13 @@ SLOT_IN_USE = "to release replication slot"
 TCP_SECONDS = 60.0  # tcp_retries2 of the role: at the first retransmission after 25 s, which is at most 51 s
 
 
-@pytest.fixture(params=["standby", "primary"])
+@pytest.fixture(params=["primary", "standby"])
 def role(lab, request):
     """Give the host a role. Before `small_limits`: with them, a backup can remove WAL that a switchover needs."""
-    wait_settled(lab)
+    wait_whole(lab)
     if {"standby": standby, "primary": primary}[request.param](lab) != HOST:
         switch_over(lab, "", "")
+        wait_whole(lab)
     return request.param
 
 
@@ -47,7 +51,7 @@ def small_limits(lab):
         psql(lab, host, "select pg_reload_conf()")
 
 
-def leave_behind(lab, _leader, _follower):
+def leave_behind(lab):
     """Power the host off, and write on the other one until it has removed WAL that the host needs."""
     if sender := psql(lab, HOST, "select pid from pg_stat_replication limit 1"):
         # A primary dies with WAL that nobody else has.
@@ -56,9 +60,7 @@ def leave_behind(lab, _leader, _follower):
     lab.kill(HOST)
     end = time.monotonic() + 180
     leader = next(host for host in DATA_HOSTS if host != HOST)
-    while psql(lab, leader, "select pg_is_in_recovery()") == "t":
-        assert time.monotonic() < end, "no failover"
-        time.sleep(1)
+    wait(lambda: is_promoted(lab, leader), 60, "the failover")
     needed = psql(lab, leader, "select pg_walfile_name(pg_current_wal_lsn())")
     # The slot is lost first: the file stays until it is archived, and pg_rewind would copy it.
     kept = f"select count(*) from pg_ls_waldir() where name = '{needed}'"
@@ -70,22 +72,16 @@ def leave_behind(lab, _leader, _follower):
 
 
 def test_a_host_returns_after_its_wal_was_removed(lab, logs, role, small_limits):
-    fault = Fault("removed-wal", leave_behind, lambda lab, p, s: boot(lab, HOST), hold=0.0, total=90.0)
     started = int(time.time())
-    outcome = run_fault(lab, fault, logs / f"removed-wal-{role}-{started}.log")
-    print(outcome.line())
+    with writing(lab) as load:
+        leave_behind(lab)
+        load.wait_for(NOTES)
+        boot(lab, HOST)
+        if role == "standby":
+            # A deployment must not fail while the host catches up.
+            play("site.yml", "--tags", "postgres", log=logs / "meanwhile.log", nice=10)
     assert "restored log file" in lab.run(HOST, JOURNAL).stdout
     assert psql(lab, primary(lab), SLOT) == "reserved"
-    assert outcome.contradictions == []
     in_use = SLOT_IN_USE in lab.run(DATA_HOSTS[-1], [*JOURNAL, f"--since=@{started}"], check=True).stdout
     print(f"the slot was in use: {in_use}")
-    assert outcome.write_gap <= (TCP_SECONDS if in_use else fault.promise), outcome.line()
-
-
-def test_a_deployment_continues_meanwhile(lab, logs, small_limits):
-    wait_settled(lab)
-    leave_behind(lab, "", "")
-    boot(lab, HOST)
-    run = playbook("site.yml", "--tags", "postgres", log=logs / "removed-wal.log")
-    assert run.rc == 0, run.output[-4000:]
-    wait_settled(lab)
+    assert load.longest_gap() <= (TCP_SECONDS if in_use else FAILOVER_SECONDS), load.summary()

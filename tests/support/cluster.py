@@ -10,6 +10,7 @@ from typing import Any
 from lab import Lab, LabError
 from tests.support.disk import FREE_DISK
 from tests.support.hosts import BROKERS, WITNESS
+from tests.support.waiting import wait
 
 MONITOR_PORT = 5431
 NODE_PORT = 5432
@@ -39,6 +40,25 @@ def psql(
     )
     done.check_returncode()
     return str(done.stdout).strip()
+
+
+def ask_monitor(lab: Lab, sql: str) -> str:
+    """Run SQL in the database of the failover monitor."""
+    return psql(lab, WITNESS, sql, "pg_auto_failover", MONITOR_PORT)
+
+
+def is_promoted(lab: Lab, host: str) -> bool:
+    """Whether a host's Postgres has left recovery."""
+    return psql(lab, host, "select pg_is_in_recovery()") == "f"
+
+
+def wait_archived(lab: Lab, *, switch: bool = True) -> None:
+    """Wait until the present WAL segment is archived. Without `switch`, `archive_timeout` ends it within a minute."""
+    leader = primary(lab)
+    position = "pg_switch_wal()" if switch else "pg_current_wal_lsn()"
+    segment = psql(lab, leader, f"select pg_walfile_name({position})")
+    archived = f"select last_archived_wal >= '{segment}' from pg_stat_archiver"
+    wait(lambda: psql(lab, leader, archived) == "t", 60 if switch else 75, f"{segment} in the archive")
 
 
 def nodes(lab: Lab, monitor: str = WITNESS) -> list[dict[str, Any]]:

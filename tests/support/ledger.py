@@ -7,6 +7,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from itertools import pairwise
+from math import inf
 from typing import Any
 
 WRITES = ("cart", "checkout")
@@ -85,13 +86,16 @@ class Ledger:
             {ack.email for ack in self.acks} | {line["email"] for line in self.gave_up if line["email"]}
         )
 
-    def write_gap(self) -> float:
-        """Longest time (s) without an acknowledged write (a cart or an order), from the first planned to the last."""
+    def write_gap(self, before: float = inf) -> float:
+        """Longest time (s) without an acknowledged write (a cart or an order), from the first planned to the last.
+
+        `before`: count only interruptions that began before this time (s since the epoch).
+        """
         done = (a.t + a.ms / 1000 for a in self.attempts if a.op in WRITES and a.succeeded)
         times = [self.started, *sorted(moment for moment in done if moment >= self.started)]
         if self.planned_end:
             times.append(max(self.planned_end, times[-1]))
-        return max((later - earlier for earlier, later in pairwise(times)), default=0.0)
+        return max((later - earlier for earlier, later in pairwise(times) if earlier < before), default=0.0)
 
     def failures(self) -> list[Attempt]:
         """Requests that failed after the load had started, in order of time."""

@@ -12,6 +12,7 @@ from typing import Any
 
 from lab import Lab
 from tests.support.ledger import Ledger, check
+from tests.support.waiting import wait
 
 PROGRAM = (Path(__file__).parent / "shopload.py").read_text()
 READY_TIMEOUT = 120.0
@@ -96,6 +97,11 @@ class Load:
             self.process.kill()
         self.output.close()
         self.ledger = Ledger.read(line for line in self.log.read_text().splitlines() if line.startswith("{"))
+
+    def wait_for(self, count: int, seconds: float = 120) -> None:
+        """Wait until so many further orders are acknowledged."""
+        wanted = self.log.read_text().count('"ack"') + count
+        wait(lambda: self.log.read_text().count('"ack"') >= wanted, seconds, f"{count} acknowledged orders")
 
     def stop(self) -> None:
         """End the load before its time; what is under way is finished."""

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import time
-from collections import Counter
 from collections.abc import Callable, Mapping
 from itertools import pairwise
 from math import inf
@@ -73,17 +72,6 @@ def payment_gap(lab: Lab, start: float, end: float) -> float:
     return max(later - earlier for earlier, later in pairwise(times))
 
 
-def queue_leaders(lab: Lab) -> list[str]:
-    """Hosts of the broker's nodes, those that lead most queues first."""
-    command = ["rabbitmqctl", "-q", "--formatter", "json", "list_queues", "-p", "tandem", "name", "leader"]
-    done = lab.run(BROKERS[0], command, timeout=60)
-    done.check_returncode()
-    count = Counter(
-        row["leader"].partition("@")[2].partition(".")[0] for row in json.loads(done.stdout) if row["leader"]
-    )
-    return [host for host, _ in count.most_common()]
-
-
 def missing_members(lab: Lab) -> dict[str, str]:
     """Queue members that do not work, as each node counts them: a member works that leads or follows."""
     command = ["rabbitmqctl", "--silent", "eval", MISSING_MEMBERS]
@@ -91,11 +79,16 @@ def missing_members(lab: Lab) -> dict[str, str]:
     return {host: (done.stdout or done.stderr).strip()[-500:] for host, done in answers.items()}
 
 
-def wait_members(lab: Lab, timeout: float = 420) -> None:
-    """Wait until every queue has a working member on each node; one repair may begin three minutes from now."""
+def wait_members(lab: Lab, timeout: float = 420, repair: str = "") -> None:
+    """Wait until every queue has a working member on each node.
+
+    A node checks and repairs itself every three minutes. `repair`: a host that does so without this pause.
+    """
     end = time.monotonic() + timeout
     while set((missing := missing_members(lab)).values()) != {"0"}:
         assert time.monotonic() < end, f"queues lack members after {timeout:.0f} s: {missing}"
+        if repair:
+            lab.run(repair, ["systemctl", "start", "--no-block", "tandem-rabbitmq-repair"], check=True)
         time.sleep(5)
 
 

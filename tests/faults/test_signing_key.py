@@ -5,9 +5,13 @@ from __future__ import annotations
 import base64
 import json
 
+import pytest
+
 from tests.support.load import Load
-from tests.support.playbook import playbook
+from tests.support.playbook import play
 from tests.support.shop import logged_in, visitor
+
+pytestmark = pytest.mark.lab("shop")
 
 KEY = "users/jwt_key"
 
@@ -19,9 +23,7 @@ def key_id(token):
 
 def rotate(log):
     more = ("-e", f"signing_key={KEY}", "-e", f"confirm={KEY}", "-e", "minimum_age=0")
-    run = playbook("playbooks/rotate_signing_key.yml", *more, log=log)
-    assert run.rc == 0, run.output[-4000:]
-    return run
+    play("playbooks/rotate_signing_key.yml", *more, log=log)
 
 
 def person(lab):
@@ -38,14 +40,14 @@ def test_rotation_logs_nobody_out(lab, logs):
     # A light load: with two orders a second, slow machines have no processor time left for a deployment.
     log = logs / "rotation-load.log"
     with Load(lab, log, seconds=1200, orders=0.5, reads=5, users=10, patience=15) as load:
-        run = rotate(logs / "rotation.log")
+        rotate(logs / "rotation.log")
         load.stop()
-    print(f"rotation: {run.seconds:.0f} s; {load.summary()}")
+    print(load.summary())
     assert load.ledger.failures() == []
     assert load.lost_or_doubled() == []
     after = person(lab)
     new = key_id(after.headers["Authorization"].split()[1])
     assert new != old
     assert after.ask("GET", "/users/me").status == 200
-    again = playbook("site.yml", log=logs / "rotation-again.log")
-    assert again.rc == 0 and not again.hosts_changed, again.changed_tasks()
+    again = play("site.yml", log=logs / "rotation-again.log")
+    assert not again.hosts_changed, again.changed_tasks()
