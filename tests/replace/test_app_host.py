@@ -7,7 +7,11 @@ import yaml
 
 from lab import Lab
 from tests.support.hosts import APP_HOSTS, site
-from tests.support.playbook import INVENTORY, ROOT, playbook
+from tests.support.playbook import INVENTORY, ROOT, play
+from tests.support.replacing import undisturbed
+from tests.support.waiting import wait
+
+pytestmark = pytest.mark.lab("small")
 
 NEW = "extra1"
 
@@ -31,17 +35,12 @@ def bigger(lab, tmp_path):
     more.forget(NEW)
 
 
-def test_host(lab, loaded, play, logs, bigger):
-    with loaded():
-        added = playbook("site.yml", *bigger, log=logs / "add.log", nice=10)
-        assert added.rc == 0, added.output[-4000:]
-        running = lab.run(
-            NEW, "systemctl list-units --state=running --plain --no-legend '*@1.service'"
-        ).stdout
-        assert running
+def test_an_app_host_is_added_and_removed(lab, logs, bigger):
+    with undisturbed(lab):
+        play("site.yml", *bigger, log=logs / "add.log", nice=10)
+        assert lab.run(NEW, "systemctl is-active notes@1").returncode == 0
         remove = ("-e", f"host={NEW}", "-e", f"confirm={NEW}")
-        removed = playbook("playbooks/remove_host.yml", *bigger, *remove, log=logs / "remove.log", nice=10)
-        assert removed.rc == 0, removed.output[-4000:]
-        print(f"add a host: {added.seconds:.0f} s, remove it: {removed.seconds:.0f} s")
-        play("site.yml")
-    assert play("site.yml").hosts_changed == {}
+        play("playbooks/remove_host.yml", *bigger, *remove, log=logs / "remove.log", nice=10)
+        wait(lambda: not lab.running(NEW), 60, "the host to power off")
+        play("site.yml", log=logs / "without.log", nice=10)
+    assert play("site.yml", log=logs / "again.log").hosts_changed == {}
