@@ -4,22 +4,25 @@ from __future__ import annotations
 
 import subprocess
 import threading
+import time
+import uuid
+from collections.abc import Collection
 from dataclasses import dataclass
 from itertools import pairwise
 from types import TracebackType
 
 from lab import Lab
+from tests.support.waiting import wait
 
 # Runs on `world`. A line per user: when the answer came or the user gave up, status (0: none), and the edge's address.
 PROGRAM = """
-import subprocess, sys, threading, time
+import os, subprocess, sys, threading, time
 command = ["curl", "-sko", "/dev/null", "-w", "%{http_code} %{remote_ip}", "--connect-timeout", "2", "--max-time", "5"]
 def visit():
     done = subprocess.run([*command, sys.argv[1]], capture_output=True, text=True)
     sys.stdout.write(f"{time.time()} {done.stdout if done.returncode == 0 else '0 none'}\\n")
     sys.stdout.flush()
-end = time.time() + float(sys.argv[2])
-while time.time() < end:
+while not os.path.exists(sys.argv[2]):
     threading.Thread(target=visit).start()
     time.sleep(float(sys.argv[3]))
 """
@@ -40,14 +43,15 @@ class Visit:
 
 
 class Visitors:
-    """New users in the background for some seconds: ``with Visitors(lab, url, 30) as visitors: ...``.
+    """New users in the background: ``with Visitors(lab, url) as visitors: ...``.
 
     Leaving the block waits for the last one.
     """
 
-    def __init__(self, lab: Lab, url: str, seconds: float, pause: float = 0.25) -> None:
+    def __init__(self, lab: Lab, url: str, pause: float = 0.25) -> None:
         self.lab = lab
-        self.arguments = [url, str(seconds), str(pause)]
+        self._stop = f"/run/{uuid.uuid4().hex}.stop"
+        self.arguments = [url, self._stop, str(pause)]
         self.visits: list[Visit] = []
 
     def __enter__(self) -> Visitors:
@@ -60,8 +64,7 @@ class Visitors:
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
-        if kind is not None:
-            self._process.kill()
+        self.lab.run("world", ["touch", self._stop], check=True)
         self._reader.join()
         self._process.wait()
 
@@ -70,6 +73,19 @@ class Visitors:
         for line in self._process.stdout:
             end, status, edge = line.split()
             self.visits.append(Visit(float(end), int(status), edge))
+
+    def wait_served(self, edges: Collection[str], seconds: float, within: float = 30) -> None:
+        """Wait until these addresses have served all users for so many seconds, counted from now at the earliest."""
+        began = time.time()
+
+        def served() -> bool:
+            since = time.time() - seconds
+            late = [visit for visit in list(self.visits) if visit.end > since]
+            return (
+                since > began and bool(late) and all(visit.served and visit.edge in edges for visit in late)
+            )
+
+        wait(served, within, f"all users to be served by {edges}")
 
     @property
     def gap(self) -> float:
