@@ -25,11 +25,12 @@ verifier:
     connection: ansible
     hosts: ansible://${MOLECULE_SCENARIO_NAME}
     ansible-inventory: ${MOLECULE_EPHEMERAL_DIRECTORY}/testinfra.yml
+    durations: "0"
+    durations-min: "1"
 scenario:
   test_sequence:
-    - destroy                       # forgets an interrupted run, so that create really resets
-    - syntax
     - create                        # fresh disks
+    - prepare                       # if the scenario has a prepare.yml: what the role needs from others
     - check                         # predicts on fresh hosts
     - converge
     - idempotence

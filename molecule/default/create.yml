@@ -25,7 +25,13 @@
 
     - name: Boot them with new disks
       ansible.builtin.command:
-        argv: "{{ [project ~ '/lab/lab', 'reset', '-i', project ~ '/molecule/inventory'] + groups[scenario] }}"
+        argv: "{{ [project ~ '/lab/lab', 'reset', '-i', project ~ '/molecule/inventory'] + item.options + item.hosts }}"
+      loop:
+        - options: []
+          hosts: "{{ groups[scenario] | difference(groups.with_packages) }}"
+        - options: [--packages]
+          hosts: "{{ groups[scenario] | intersect(groups.with_packages) }}"
+      when: item.hosts | length > 0
       changed_when: true
 
     # Testinfra does not evaluate expressions in variables, so it gets its values ready.

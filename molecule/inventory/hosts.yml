@@ -92,6 +92,21 @@ all:
         backup_copy:
           hosts:
             m-copy: {ansible_host: 10.61.0.134, platform_address6: "fd61::134", platform_site: msk}
+    # Their new disks have the platform's Debian packages. A role still installs its own: on a host that is not listed
+    # here, or after prepare.yml has removed them. Only pgbackrest leaves that to the first deployment of a bare lab.
+    with_packages:
+      hosts:
+        m-bk-msk:
+        m-bk-spb:
+        m-bk-wit:
+        m-exporters:
+        m-mq-msk:
+        m-mq-spb:
+        m-pg-msk:
+        m-pg-wit:
+        m-prometheus:
+        m-redis:
+        m-service:
     # A small platform, for scenarios that run the platform's own playbooks.
     platform:
       children:

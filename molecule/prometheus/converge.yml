@@ -88,7 +88,9 @@
   roles:
     - role: tandem.platform.base
     - role: tandem.platform.certificates
+      tags: [certificates]
     - role: tandem.platform.valkey
     - role: tandem.platform.nginx
     - role: tandem.platform.exporters
     - role: tandem.platform.prometheus
+      tags: [prometheus]

@@ -4,9 +4,14 @@
   hosts: redis
   gather_facts: false
   tasks:
-    - name: Install Postgres
-      tandem.platform.packages:
-        names: [postgresql-17]
+    - name: Remove Valkey, so that the role installs it
+      ansible.builtin.command: dpkg --purge valkey-server
+      changed_when: true
+
+    - name: Create a Postgres server
+      ansible.builtin.command:
+        cmd: pg_createcluster --locale=C.UTF-8 17 main
+        creates: /etc/postgresql/17/main
 
     - name: Let this host log in
       tandem.platform.files:
@@ -16,7 +21,7 @@
           - path: /etc/postgresql/17/main/conf.d/listen.conf
             content: "listen_addresses = '*'\n"
 
-    - name: Restart Postgres
+    - name: Start Postgres
       tandem.platform.units:
         units:
-          - {name: postgresql@17-main.service, state: restarted}
+          - {name: postgresql@17-main.service, state: started}

@@ -8,7 +8,7 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
-import pytest
+import testinfra  # type: ignore[import-untyped]
 
 INVENTORY = Path(__file__).resolve().parents[2] / "molecule/inventory"
 
@@ -20,11 +20,10 @@ def said(host: Any, command: str) -> str:
     return str(result.stdout).strip()
 
 
-def only(host: Any, name: str) -> Any:
-    """Return the host if it has this name, and skip the test on the scenario's other hosts."""
-    if said(host, "hostname") != name:
-        pytest.skip(f"this test is for {name}")
-    return host
+def on(name: str) -> Any:
+    """Return a host of the running scenario. Its commands run as root."""
+    listed = Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"]) / "testinfra.yml"
+    return testinfra.get_host(f"ansible://{name}", ansible_inventory=str(listed))
 
 
 def attempt(playbook: Path, *options: str, **variables: Any) -> tuple[int, str]:

@@ -23,7 +23,7 @@ ADDRESSES = dict.fromkeys(PORTS, ADDRESS) | {"blackbox": "127.0.0.1"}
 BY_NAME = [name for name in PORTS if name != "valkey"]
 """Those that look whose certificate it is."""
 exporters = pytest.mark.parametrize("exporter", PORTS)
-play = partial(scenario.play, SCENARIO / "converge.yml")
+play = partial(scenario.play, SCENARIO / "converge.yml", "--tags=certificates,exporters")
 
 
 def password() -> str:
@@ -266,32 +266,20 @@ def test_a_new_certificate_is_taken_without_a_restart(host: Any) -> None:
     assert {name: process(host, name) for name in PORTS} == before
 
 
-def test_other_scrapers_are_taken_without_a_restart(host: Any) -> None:
-    before = process(host, "node")
-    play(exporters_scrapers=["metrics.m-other"])
+def test_a_change_reaches_only_the_exporters_that_it_concerns(host: Any) -> None:
+    """Other scrapers need no restart, a new password restarts its exporter, and one that is not wanted goes."""
+    wanted = ["node", "postgres", "nginx", "valkey"]
+    changed = partial(play, exporters_scrapers=["metrics.m-other"], exporters_run=wanted)
+    before = {name: process(host, name) for name in wanted}
+    (SECRETS / "metrics" / "valkey_exporter").unlink()
+    changed()
+    assert {name for name in wanted if process(host, name) != before[name]} == {"valkey"}
     assert ask(host, "node", caller="m-other").rc == 0
     assert ask(host, "node", caller="m-obs").rc != 0
-    play()
-    assert ask(host, "node", caller="m-obs").rc == 0
-    assert process(host, "node") == before
-
-
-def test_a_new_password_restarts_the_one_that_has_it(host: Any) -> None:
-    before = {name: process(host, name) for name in PORTS}
-    (SECRETS / "metrics" / "valkey_exporter").unlink()
-    play()
-    assert metrics(host, "valkey")["redis_up"] == 1
-    changed = {name for name in PORTS if process(host, name) != before[name]}
-    assert changed == {"valkey"}
-
-
-def test_an_exporter_that_is_not_wanted_goes(host: Any) -> None:
-    play(exporters_run=["node", "postgres", "nginx", "valkey"])
     assert said(host, "systemctl show -P LoadState tandem-blackbox-exporter") == "not-found"
     assert f":{PORTS['blackbox']} " not in said(host, "ss -Hlnt")
-    assert "changed=0" in play(exporters_run=["node", "postgres", "nginx", "valkey"])
-    play()
-    assert ask(host, "blackbox").rc == 0
+    assert "changed=0" in changed()
+    assert metrics(host, "valkey")["redis_up"] == 1
 
 
 def test_without_scrapers_nothing_is_changed() -> None:

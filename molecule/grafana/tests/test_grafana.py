@@ -15,7 +15,7 @@ import pytest
 import yaml
 
 from tests.support import scenario
-from tests.support.scenario import said
+from tests.support.scenario import on, said
 
 SCENARIO = Path(__file__).resolve().parents[1]
 INVENTORY = SCENARIO.parent / "inventory"
@@ -27,24 +27,16 @@ CURL = f"curl -sS --max-time 10 --cacert /etc/tandem/tls/ca.pem --resolve m-graf
 play = partial(scenario.play, SCENARIO / "converge.yml")
 
 
-def name_of(host: Any) -> str:
-    return said(host, "hostname")
-
-
 @pytest.fixture
-def running(host: Any) -> Any:
+def running() -> Any:
     """The host with the package."""
-    if name_of(host) != "m-grafana":
-        pytest.skip("this host has no package")
-    return host
+    return on("m-grafana")
 
 
 @pytest.fixture
-def without(host: Any) -> Any:
+def without() -> Any:
     """The host without it."""
-    if name_of(host) == "m-grafana":
-        pytest.skip("this host has the package")
-    return host
+    return on("m-grafana-no")
 
 
 def told(host: Any) -> dict[str, Any]:
@@ -149,15 +141,6 @@ def test_dashboards_are_those_of_the_role_and_others_go(running: Any) -> None:
     assert told(running)["dashboards"].keys() == names
 
 
-def test_a_grafana_that_ends_after_its_start_fails_the_run(running: Any) -> None:
-    broken = "/etc/tandem/grafana/provisioning/datasources/broken.yml"
-    said(running, f"touch {broken} && systemctl restart {UNIT}")
-    code, output = scenario.attempt(SCENARIO / "converge.yml", "--limit", "m-grafana,localhost")
-    said(running, f"rm {broken}")
-    play("--limit", "m-grafana,localhost")
-    assert code != 0 and f"Grafana does not start. Next: journalctl -u {UNIT}" in output
-
-
 def test_it_is_sandboxed(running: Any) -> None:
     score = said(running, f"systemd-analyze security --no-pager {UNIT} | tail -1")
     assert float(score.split(":")[1].split()[0]) <= 2.0, score
@@ -175,3 +158,10 @@ def test_a_new_certificate_restarts_it(running: Any) -> None:
         f"for i in $(seq 50); do [ $(systemctl show -P MainPID {UNIT}) != {before} ] && "
         f"[ $(systemctl is-active {UNIT}) = active ] && exit 0; sleep 0.2; done; exit 1",
     )
+
+
+def test_a_grafana_that_ends_after_its_start_fails_the_run(running: Any) -> None:
+    broken = "/etc/tandem/grafana/provisioning/datasources/broken.yml"
+    said(running, f"touch {broken} && systemctl restart {UNIT}")
+    code, output = scenario.attempt(SCENARIO / "converge.yml", "--limit", "m-grafana,localhost")
+    assert code != 0 and f"Grafana does not start. Next: journalctl -u {UNIT}" in output

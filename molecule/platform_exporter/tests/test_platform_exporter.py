@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
@@ -109,21 +109,6 @@ def test_it_may_do_little(host: Any) -> None:
     assert float(host.check_output(f"systemd-analyze security {UNIT} | tail -1").split()[-3]) < 3
 
 
-def test_a_fact_that_grows_old_is_a_failure(host: Any) -> None:
-    path = "/run/tandem-fact-self-fence/value"
-    wait(lambda: value(host, success("self_fence")) == 1)
-    with host.sudo():
-        host.check_output("systemctl stop tandem-fact-self-fence.timer")
-        host.check_output(f"touch -d '-10min' {path}")
-    try:
-        wait(lambda: value(host, success("self_fence")) == 0)
-        assert value(host, "tandem_postgres_self_fence_primed") is None
-        assert value(host, success("services")) == 1
-    finally:
-        with host.sudo():
-            host.check_output("systemctl start tandem-fact-self-fence.timer")
-
-
 def test_a_new_certificate_is_taken_without_a_restart(host: Any) -> None:
     with host.sudo():
         before = host.check_output(f"systemctl show -P MainPID {UNIT}")
@@ -133,6 +118,17 @@ def test_a_new_certificate_is_taken_without_a_restart(host: Any) -> None:
         assert host.check_output(f"systemctl show -P MainPID {UNIT}") == before
 
 
+@pytest.fixture(scope="module")
+def old_fact(host: Any) -> Iterator[None]:
+    """A fact has grown old. The exporter notices that while its cost is measured."""
+    wait(lambda: value(host, success("self_fence")) == 1)
+    host.check_output("systemctl stop tandem-fact-self-fence.timer tandem-fact-self-fence.service")
+    host.check_output("touch -d '-10min' /run/tandem-fact-self-fence/value")
+    yield
+    host.check_output("systemctl start tandem-fact-self-fence.timer")
+
+
+@pytest.mark.usefixtures("old_fact")
 def test_it_costs_little(host: Any) -> None:
     """Asked far more often than by two scrapers: the page itself must be cheap."""
 
@@ -151,3 +147,10 @@ def test_it_costs_little(host: Any) -> None:
     print(f"platform exporter: {cost:.4f} of a core while asked every second, {memory:.0f} MiB")
     assert cost < 0.05
     assert memory < 100
+
+
+@pytest.mark.usefixtures("old_fact")
+def test_a_fact_that_grows_old_is_a_failure(host: Any) -> None:
+    wait(lambda: value(host, success("self_fence")) == 0)
+    assert value(host, "tandem_postgres_self_fence_primed") is None
+    assert value(host, success("services")) == 1

@@ -309,6 +309,7 @@ def test_a_requested_failover_waits_for_reports_that_have_begun(on: Callable[[st
     fail_over(monitor)
     after = primary_at_rest(on)
     assert after != before
+    assert sql(on(after), "select count(*) from greetings", database="greetings") == "2"
     told = sql(
         monitor,
         f"select string_agg(distinct goalstate::text, ' ') from pgautofailover.event"
@@ -328,15 +329,6 @@ def fail_over(monitor: Any) -> None:
             return
         time.sleep(1)
     raise AssertionError("the monitor did not take the request")
-
-
-def test_a_switchover_moves_the_primary(on: Callable[[str], Any]) -> None:
-    before = primary_at_rest(on)
-    fail_over(on(MONITOR))
-    time.sleep(1)
-    after = primary_at_rest(on)
-    assert after != before
-    assert sql(on(after), "select count(*) from greetings", database="greetings") == "2"
 
 
 def test_the_nodes_report_their_free_space(on: Callable[[str], Any]) -> None:

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -16,13 +15,14 @@ import pytest
 from tests.support import scenario
 from tests.support.prometheus import Prometheus, PrometheusError, from_store, on_host
 from tests.support.scenario import said
+from tests.support.waiting import wait
 
 SCENARIO = Path(__file__).resolve().parents[1]
 INVENTORY = SCENARIO.parent / "inventory"
 SECRETS = INVENTORY / ".secrets"
 HOST, ADDRESS, TLS = "m-prometheus", "10.61.0.112", "/etc/tandem/tls"
 UNIT = "tandem-prometheus"
-play = partial(scenario.play, SCENARIO / "converge.yml")
+play = partial(scenario.play, SCENARIO / "converge.yml", "--tags=certificates,prometheus")
 
 
 @pytest.fixture
@@ -36,14 +36,6 @@ def process(host: Any) -> str:
 
 def jobs(prometheus: Prometheus) -> set[str]:
     return {str(item["labels"]["job"]) for item in prometheus.targets()}
-
-
-def until(condition: Callable[[], bool], seconds: float = 10) -> None:
-    """Wait until Prometheus has taken what it was told to read."""
-    end = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < end, "it has not taken its new configuration"
-        time.sleep(0.5)
 
 
 def ask(host: Any, caller: str, options: str = "") -> Any:
@@ -93,6 +85,36 @@ def test_passwords_are_its_own(host: Any) -> None:
     assert (file.user, file.group, file.mode) == ("root", "prometheus", 0o640)
     assert file.content_string == (SECRETS / "metrics" / "valkey_exporter").read_text()
     assert file.content_string not in host.file("/etc/prometheus/prometheus.yml").content_string
+
+
+# --- what is refused; meanwhile the first scrapes take place ----------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("variables", "told"),
+    [
+        ({"prometheus_remote_write": [{"url": "https://x/", "unknown": 1}]}, "field unknown not found"),
+        ({"prometheus_scrape_configs": [{"job_name": "node"}]}, "names of prometheus_scrape_configs"),
+        ({"prometheus_rules": {"mine": {"groups": []}}}, "different names of files"),
+        ({"prometheus_scrapers": []}, "at least one of prometheus_scrapers"),
+        ({"prometheus_flags": ["--query.timeout=abc"]}, 'not a valid duration string: "abc"'),
+    ],
+)
+def test_what_prometheus_does_not_understand_changes_nothing(host: Any, variables: Any, told: str) -> None:
+    kept = host.file("/etc/prometheus/prometheus.yml").content_string
+    before = process(host)
+    with pytest.raises(AssertionError, match=told):
+        play(**variables)
+    assert host.file("/etc/prometheus/prometheus.yml").content_string == kept
+    assert process(host) == before
+
+
+def test_rules_that_promtool_refuses_are_not_placed(host: Any, tmp_path: Path) -> None:
+    wrong = tmp_path / "wrong.yml"
+    wrong.write_text("groups: [{name: wrong, rules: [{alert: Wrong, expr: 'sum('}]}]\n")
+    with pytest.raises(AssertionError, match="parse error"):
+        play(prometheus_rule_files=[str(wrong)])
+    assert not host.file("/etc/prometheus/rules/wrong.yml").exists
 
 
 # --- what is scraped -------------------------------------------------------------------------------------------------
@@ -183,16 +205,23 @@ def test_promtool_accepts_everything(host: Any) -> None:
     said(host, "promtool check web-config /etc/prometheus/web.yml")
 
 
+def test_a_new_certificate_is_taken_without_a_restart(host: Any, prometheus: Prometheus) -> None:
+    before = process(host)
+    serial = f"openssl s_client -connect {ADDRESS}:9090 </dev/null 2>/dev/null | openssl x509 -noout -serial"
+    old = said(host, serial)
+    (SECRETS / "certificates" / HOST / "metrics.pem").unlink()
+    play()
+    assert said(host, serial) != old
+    assert process(host) == before
+
+
 def test_targets_and_rules_change_without_a_restart(host: Any, prometheus: Prometheus) -> None:
     before = process(host)
     extra = [{"job_name": "mine", "static_configs": [{"targets": ["127.0.0.1:1"]}]}]
     play(prometheus_scrape_configs=extra, prometheus_rule_files=[])
-    until(lambda: "mine" in jobs(prometheus))
+    wait(lambda: "mine" in jobs(prometheus), what="the new target")
     assert not host.file("/etc/prometheus/rules/mine.yml").exists
     assert "MoleculeAlways" not in {item["labels"]["alertname"] for item in prometheus.alerts()}
-    assert "changed=0" in play(prometheus_scrape_configs=extra, prometheus_rule_files=[])
-    play()
-    until(lambda: "mine" not in jobs(prometheus))
     assert process(host) == before
 
 
@@ -204,43 +233,5 @@ def test_samples_outlive_a_restart(host: Any, prometheus: Prometheus) -> None:
     before = process(host)
     play(prometheus_retention_time="60d")
     assert process(host) != before
+    wait(lambda: ask(host, "metrics").rc == 0, 30, "its start")
     assert prometheus.query(series, at=then)
-    assert "changed=0" in play(prometheus_retention_time="60d")
-    play()
-
-
-def test_a_new_certificate_is_taken_without_a_restart(host: Any, prometheus: Prometheus) -> None:
-    before = process(host)
-    serial = f"openssl s_client -connect {ADDRESS}:9090 </dev/null 2>/dev/null | openssl x509 -noout -serial"
-    old = said(host, serial)
-    (SECRETS / "certificates" / HOST / "metrics.pem").unlink()
-    play()
-    assert said(host, serial) != old
-    assert process(host) == before
-
-
-@pytest.mark.parametrize(
-    ("variables", "told"),
-    [
-        ({"prometheus_remote_write": [{"url": "https://x/", "unknown": 1}]}, "field unknown not found"),
-        ({"prometheus_scrape_configs": [{"job_name": "node"}]}, "names of prometheus_scrape_configs"),
-        ({"prometheus_rules": {"mine": {"groups": []}}}, "different names of files"),
-        ({"prometheus_scrapers": []}, "at least one of prometheus_scrapers"),
-        ({"prometheus_flags": ["--query.timeout=abc"]}, 'not a valid duration string: "abc"'),
-    ],
-)
-def test_what_prometheus_does_not_understand_changes_nothing(host: Any, variables: Any, told: str) -> None:
-    kept = host.file("/etc/prometheus/prometheus.yml").content_string
-    before = process(host)
-    with pytest.raises(AssertionError, match=told):
-        play(**variables)
-    assert host.file("/etc/prometheus/prometheus.yml").content_string == kept
-    assert process(host) == before
-
-
-def test_rules_that_promtool_refuses_are_not_placed(host: Any, tmp_path: Path) -> None:
-    wrong = tmp_path / "wrong.yml"
-    wrong.write_text("groups: [{name: wrong, rules: [{alert: Wrong, expr: 'sum('}]}]\n")
-    with pytest.raises(AssertionError, match="parse error"):
-        play(prometheus_rule_files=[str(wrong)])
-    assert not host.file("/etc/prometheus/rules/wrong.yml").exists

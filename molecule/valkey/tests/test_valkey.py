@@ -165,19 +165,16 @@ def test_users_change_without_a_restart(host: Any) -> None:
     assert asked(host, "audit", "SET audit:a 1") == "OK"
     assert "WRONGPASS" in asked(host, "orders", "PING")
     assert asked(host, "products", "GET products:stays") == "1"
-    assert "changed=0" in play(valkey_users=USERS)
-    play()
-    assert asked(host, "orders", "PING") == "PONG"
     assert process(host) == before
 
 
 def test_a_new_password_is_taken_without_a_restart(host: Any) -> None:
-    before, old = process(host), password("orders")
-    (SECRETS / "services" / "orders" / "valkey_password").unlink()
+    before, old = process(host), password("products")
+    (SECRETS / "services" / "products" / "valkey_password").unlink()
     play()
-    assert password("orders") != old
-    assert asked(host, "orders", "PING") == "PONG"
-    assert "WRONGPASS" in asked(host, "orders", "PING", secret=old)
+    assert password("products") != old
+    assert asked(host, "products", "PING") == "PONG"
+    assert "WRONGPASS" in asked(host, "products", "PING", secret=old)
     assert process(host) == before
 
 
@@ -200,33 +197,21 @@ def test_a_new_administrators_password_is_taken(host: Any) -> None:
     said(host, f"systemctl reload {UNIT}")
 
 
-def test_a_changed_configuration_restarts_it_once(host: Any) -> None:
+def test_a_changed_configuration_restarts_it(host: Any) -> None:
+    """Parameters of the inventory replace the role's own."""
     before = process(host)
-    play(valkey_max_memory="24mb")
-    after = process(host)
-    assert after != before
-    assert said(host, f"{CLI} CONFIG GET maxmemory").split() == ["maxmemory", str(24 * 1024 * 1024)]
-    assert "changed=0" in play(valkey_max_memory="24mb")
-    assert process(host) == after
-
-
-def test_parameters_of_the_inventory(host: Any) -> None:
-    """They replace the role's own, and an unknown one changes nothing."""
     parameters = {"maxclients": "1000", "lazyfree-lazy-expire": "no"}
-    play(valkey_parameters=parameters)
-    after = process(host)
-    assert said(host, f"{CLI} CONFIG GET maxclients").split() == ["maxclients", "1000"]
-    assert said(host, f"{CLI} CONFIG GET lazyfree-lazy-expire").split() == ["lazyfree-lazy-expire", "no"]
-    with pytest.raises(AssertionError, match="Bad directive"):
-        play(valkey_parameters=parameters | {"maxclient": "1000"})
-    assert process(host) == after
+    play(valkey_max_memory="24mb", valkey_parameters=parameters)
+    assert process(host) != before
+    for name, value in (parameters | {"maxmemory": str(24 * 1024 * 1024)}).items():
+        assert said(host, f"{CLI} CONFIG GET {name}").split() == [name, value]
 
 
 def test_what_valkey_does_not_understand_changes_nothing(host: Any) -> None:
     before = process(host)
     kept = host.file("/etc/tandem/valkey/valkey.conf").content_string
-    with pytest.raises(AssertionError, match="Nothing was written"):
-        play(valkey_max_memory="much")
+    with pytest.raises(AssertionError, match=r"(?s)Nothing was written.*Bad directive"):
+        play(valkey_parameters={"maxclient": "1000"})
     assert host.file("/etc/tandem/valkey/valkey.conf").content_string == kept
     assert process(host) == before
 

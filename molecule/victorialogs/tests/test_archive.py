@@ -16,7 +16,7 @@ import pytest
 
 from tests.support import scenario
 from tests.support.log_archive import make_releases, served
-from tests.support.scenario import only, said
+from tests.support.scenario import on, said
 
 SCENARIO = Path(__file__).resolve().parents[1]
 UNIT = "tandem-victoria-logs"
@@ -25,9 +25,9 @@ play = partial(scenario.play, SCENARIO / "converge.yml", "--limit=m-vlogs-bare")
 
 
 @pytest.fixture
-def host(host: Any) -> Any:
+def host() -> Any:
     """The host without a package repository."""
-    return only(host, "m-vlogs-bare")
+    return on("m-vlogs-bare")
 
 
 @pytest.fixture(scope="module")

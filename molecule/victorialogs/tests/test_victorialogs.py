@@ -15,7 +15,8 @@ from typing import Any
 import pytest
 
 from tests.support import scenario
-from tests.support.scenario import only, said
+from tests.support.scenario import on, said
+from tests.support.waiting import wait
 
 SCENARIO = Path(__file__).resolve().parents[1]
 UNIT = "tandem-victoria-logs"
@@ -75,9 +76,9 @@ def found(host: Any, message: str) -> dict[str, str]:
 
 
 @pytest.fixture
-def host(host: Any) -> Any:
+def host() -> Any:
     """The host with a package repository."""
-    return only(host, "m-vlogs")
+    return on("m-vlogs")
 
 
 @pytest.fixture(autouse=True)
@@ -135,8 +136,10 @@ def test_accepted_entries_survive_a_crash(host: Any) -> None:
     message = mark()
     assert upload(host, message) == 200
     time.sleep(6)  # docs/how-to/logs.md: up to four seconds
+    before = said(host, f"systemctl show -P MainPID {UNIT}")
     said(host, f"systemctl kill -s KILL {UNIT}")
-    time.sleep(3)
+    wait(lambda: said(host, f"systemctl show -P MainPID {UNIT}") not in ("0", before), what="its next start")
+    wait(lambda: status(host, "/metrics", certificate("scraper")) == 200, 20, "its answer")
     assert found(host, message)["host"] == "app1"
 
 

@@ -1,8 +1,5 @@
 """What the vip role promises."""
 
-# testinfra ships no type information.
-# mypy: disable-error-code="import-untyped"
-
 from __future__ import annotations
 
 import time
@@ -12,10 +9,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import testinfra
 
 from tests.support import scenario
-from tests.support.scenario import said
+from tests.support.scenario import on, said
 
 ADDRESS = "10.61.0.170"
 SERVER = "python3 -m http.server --directory /srv/edge --bind ::"
@@ -40,13 +36,9 @@ def wait_for(names: set[str]) -> str:
 
 
 @pytest.fixture(autouse=True)
-def edges(request: pytest.FixtureRequest) -> dict[str, Any]:
+def edges() -> dict[str, Any]:
     """An edge on each host."""
-    inventory = request.config.getoption("--ansible-inventory")
-    found = {
-        name: testinfra.get_host(f"ansible://{name}", ansible_inventory=inventory, sudo=True)
-        for name in ("m-vip-1", "m-vip-2")
-    }
+    found = {name: on(name) for name in ("m-vip-1", "m-vip-2")}
     for host in found.values():
         said(host, "mkdir -p /srv/edge/.well-known/tandem/site && hostname > /srv/edge/name")
         said(host, f"systemctl is-active edge || systemd-run --quiet --collect --unit=edge {SERVER} 80")
@@ -69,9 +61,10 @@ def test_programs_can_listen_without_having_the_address(host: Any) -> None:
     assert host.user("keepalived_script").exists
 
 
-def test_the_virtual_ip_can_be_removed(host: Any) -> None:
+def test_the_virtual_ip_can_be_removed(edges: dict[str, Any]) -> None:
     play(vip_site=None)
-    assert not host.service("keepalived").is_running
-    assert ADDRESS not in said(host, "ip address")
+    for host in edges.values():
+        assert not host.service("keepalived").is_running
+        assert ADDRESS not in said(host, "ip address")
     play()
     wait_for({"m-vip-1", "m-vip-2"})
