@@ -21,7 +21,7 @@
         - name: weather.tandem.test
           locations: [{match: /, cached: null}, {match: /cities/, cached: weather}]
     nginx_journal: true
-    # There is no such server: the first certificate stays. `make acme` tests one that responds.
+    # There is no such server: the first certificate stays. The tests of ACME have one that responds.
     nginx_acme:
       directory_url: https://127.0.0.1:14000/dir
       email: null

@@ -21,14 +21,24 @@ def all_usable(host: Any) -> bool:
     return all(row["status"].startswith(("UP", "no check")) for row in here)
 
 
-@pytest.fixture(autouse=True)
+def settle(host: Any) -> None:
+    """Start all instances, drain nothing, and wait until HAProxy knows."""
+    ports = (5000, 5001, 5010, 5020, 5030, 5040)
+    host.check_output("systemctl start " + " ".join(f"instance@{port}" for port in ports))
+    runtime(host, "clear map /etc/haproxy/drain.map")
+    wait(lambda: all_usable(host), what="all instances")
+
+
+@pytest.fixture(scope="module", autouse=True)
 def settled(host: Any) -> None:
-    """Every test starts with all instances running, known as such, and nothing drained."""
-    with host.sudo():
-        ports = (5000, 5001, 5010, 5020, 5030, 5040)
-        host.check_output("systemctl start " + " ".join(f"instance@{port}" for port in ports))
-        runtime(host, "clear map /etc/haproxy/drain.map")
-        wait(lambda: all_usable(host))
+    settle(host)
+
+
+@pytest.fixture
+def restored(host: Any) -> Iterator[None]:
+    """For tests that stop or drain an instance, or reload HAProxy."""
+    yield
+    settle(host)
 
 
 @pytest.fixture

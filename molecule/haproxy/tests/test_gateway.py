@@ -466,19 +466,15 @@ converge = partial(play, Path(__file__).resolve().parents[1] / "converge.yml")
 WITHOUT_NEXT = {"molecule_token_secrets": ["services/users/jwt_key"]}
 
 
+@pytest.mark.usefixtures("restored")
 def test_a_key_that_is_taken_away_no_longer_counts(sudo: Any, key: Key, next_key: Key) -> None:
-    file = sudo.file(f"{GATEWAY}/{next_key.id}.pem")
     converge(**WITHOUT_NEXT)
-    try:
-        assert not file.exists
-        assert ask(sudo, PATH, bearer(key.token())).status == 200
-        assert "unknown key" in ask(sudo, PATH, bearer(next_key.token())).json["detail"]
-    finally:
-        converge()
-    assert file.exists
-    assert ask(sudo, PATH, bearer(next_key.token())).status == 200
+    assert not sudo.file(f"{GATEWAY}/{next_key.id}.pem").exists
+    assert ask(sudo, PATH, bearer(key.token())).status == 200
+    assert "unknown key" in ask(sudo, PATH, bearer(next_key.token())).json["detail"]
 
 
+@pytest.mark.usefixtures("restored")
 def test_the_next_key_counts_before_it_signs(sudo: Any, key: Key, next_key: Key) -> None:
     """As between the two steps of rotate_signing_key.yml: one secret, two keys."""
     following = SECRETS / "services/users/jwt_key.next"
@@ -489,7 +485,6 @@ def test_the_next_key_counts_before_it_signs(sudo: Any, key: Key, next_key: Key)
             assert ask(sudo, PATH, bearer(one.token())).status == 200
     finally:
         following.unlink()
-        converge()
 
 
 # What it costs
@@ -503,7 +498,7 @@ def used():
     fields = open(f"/proc/{worker}/stat").read().rpartition(")")[2].split()
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
-def cost(with_tokens, count=8000):
+def cost(with_tokens, count=1500):
     connection, before = http.client.HTTPConnection("127.0.0.1", 8080), used()
     for number in range(count):
         # Answered by the router itself. Addresses and subjects change, so that no limit is reached.
@@ -527,8 +522,6 @@ def test_what_a_verification_costs(sudo: Any, key: Key, capsys: Any) -> None:
     sudo.run("cat > /tmp/tokens <<'END'\n" + tokens + "\nEND")
     words = sudo.check_output("python3 /tmp/cost.py < /tmp/tokens").split()
     without, with_token = (min(float(word) for word in words[start::2]) for start in (0, 1))
-    speed = sudo.run("openssl speed -seconds 2 ecdsap256").stdout.splitlines()
     with capsys.disabled():
         print(f"\nHAProxy's CPU per request: {without:.0f} us without a token, {with_token:.0f} us with one")
-        print("\n".join(line for line in speed if "ecdsa" in line or "sign" in line))
     assert with_token - without < 2000

@@ -245,6 +245,7 @@ def test_balancer_knows_who_may_call_what(sudo: Any, caller: str, service: str, 
     assert (health.status, request.status) == (status, status)
 
 
+@pytest.mark.usefixtures("restored")
 def test_draining_a_service_makes_its_health_fail_and_no_request(sudo: Any) -> None:
     def health(service: str) -> int:
         return ask(sudo, f"{BALANCER}/.well-known/tandem/health/{service}", *as_caller("m-haproxy")).status
@@ -260,6 +261,7 @@ def test_draining_a_service_makes_its_health_fail_and_no_request(sudo: Any) -> N
     assert health("users") == 200
 
 
+@pytest.mark.usefixtures("restored")
 def test_a_dead_instance_costs_no_request_of_any_method(sudo: Any) -> None:
     sudo.check_output("systemctl stop instance@5001")
     answers = [ask(sudo, f"{ROUTER}/users/{number}", "--data x=1") for number in range(10)]
@@ -278,6 +280,7 @@ def test_requests_wait_for_a_free_thread(sudo: Any) -> None:
     )
 
 
+@pytest.mark.usefixtures("restored")
 def test_a_service_without_instances_is_unavailable_for_a_moment(sudo: Any) -> None:
     sudo.check_output("systemctl stop instance@5020")
     for options in ((), ("--data x=1",)):
@@ -288,6 +291,7 @@ def test_a_service_without_instances_is_unavailable_for_a_moment(sudo: Any) -> N
         assert answer.json["title"] == "Service Unavailable"
 
 
+@pytest.mark.usefixtures("restored")
 def test_when_the_unit_has_started_the_router_knows_which_services_do_not_run(sudo: Any) -> None:
     """As after a boot: NGINX starts now, and its requests must go to other hosts."""
     sudo.check_output("systemctl stop instance@5020 && systemctl restart haproxy")
@@ -317,6 +321,7 @@ def test_nginx_is_told_which_errors_need_a_page(host: Any) -> None:
         assert not {"x-accel-redirect", "x-tandem-error"} & set(document.headers)
 
 
+@pytest.mark.usefixtures("restored")
 def test_a_service_that_is_unavailable_needs_a_page(sudo: Any) -> None:
     sudo.check_output("systemctl stop instance@5020")
     for options in ((), ("--data x=1",)):
@@ -368,11 +373,13 @@ print(first, connection.sock is held, ask())
 """
 
 
+@pytest.mark.usefixtures("restored")
 def test_a_reload_keeps_connections(sudo: Any) -> None:
     sudo.run("cat > /tmp/hold.py <<'END'\n" + HOLD + "END")
     assert sudo.check_output("python3 /tmp/hold.py").split() == ["200", "True", "200"]
 
 
+@pytest.mark.usefixtures("restored")
 def test_an_instance_on_demand_stays_enabled_until_a_restart(sudo: Any) -> None:
     sudo.check_output("systemctl start instance@5041")
     runtime(sudo, "set server svc_weather/i2 state ready")

@@ -54,6 +54,7 @@ def test_only_scrapers_read_and_only_read(sudo: Any, path: str) -> None:
     assert sudo.run(f"curl --silent http://{ADDRESS}:8405{path}").rc != 0
 
 
+@pytest.mark.usefixtures("restored")
 def test_no_other_instance_answers_for_one_that_is_down(sudo: Any) -> None:
     assert ask(sudo, f"{METRICS}/service/mailer/2", *SCRAPER).status == 503
     sudo.check_output("systemctl stop instance@5001")
@@ -69,6 +70,7 @@ def test_a_worker_that_starts_later_is_found(sudo: Any) -> None:
         sudo.check_output("systemctl stop mailer@2")
 
 
+@pytest.mark.usefixtures("restored")
 def test_workers_are_found_after_a_reload(sudo: Any) -> None:
     """With autoscaling, a reload also saves the state of the servers, in a private folder."""
     sudo.check_output("systemctl reload haproxy")

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import json
 import time
+import uuid
 from collections.abc import Iterator
 from typing import Any
 
 import pytest
+
+from tests.support.waiting import wait
 
 testinfra_hosts = ["ansible://nginx"]
 
@@ -16,9 +19,7 @@ NAME = "shop.tandem.test"
 SHOP = f"https://{NAME}"
 AUTHORITY = "/etc/tandem/tls/ca.pem"
 MAINTENANCE = "/etc/nginx/tandem/maintenance"
-WELL_SECONDS = (
-    8.5  # nginx_cache_wait_s and nginx_cache_retry_s: then NGINX knows of every failure, and tries again
-)
+RETRY_SECONDS = 5  # nginx_cache_retry_s
 TOO_OLD_SECONDS = 2.2  # an answer with s-maxage=1 is too old then: NGINX counts whole seconds
 BROWSER = "--header 'Accept: text/html,application/xhtml+xml,*/*;q=0.8'"
 RUSSIAN = "--header 'Accept-Language: ru-RU,ru;q=0.9,en-US;q=0.8,en;q=0.7'"
@@ -55,6 +56,23 @@ def ask(host: Any, url: str, *options: str, address: str = ADDRESS) -> Answer:
     return Answer(result.stdout)
 
 
+def forget_failures(host: Any) -> None:
+    """Reload NGINX, so that it asks an origin that has failed at once. What it has cached stays."""
+
+    def workers() -> set[str]:
+        lines = host.check_output("ps -C nginx -o pid=,args=").splitlines()
+        return {line.split()[0] for line in lines if "worker process" in line and "shutting down" not in line}
+
+    before = workers()
+    host.check_output("systemctl reload nginx")
+    wait(lambda: (now := workers()) and not now & before, what="new workers")
+
+
+def start_router(host: Any) -> None:
+    host.check_output("systemctl start router")
+    wait(lambda: host.run("curl --silent --fail http://127.0.0.1:8080/").rc == 0, what="the router")
+
+
 @pytest.fixture
 def sudo(host: Any) -> Iterator[Any]:
     with host.sudo():
@@ -66,8 +84,7 @@ def without_router(sudo: Any) -> Iterator[Any]:
     """The router is down during the test."""
     sudo.check_output("systemctl stop router")
     yield sudo
-    sudo.check_output("systemctl start router")
-    time.sleep(0.5)
+    start_router(sudo)
 
 
 @pytest.fixture
@@ -79,7 +96,7 @@ def mode(sudo: Any) -> Iterator[Any]:
 
     yield change
     change("well")
-    time.sleep(WELL_SECONDS)
+    forget_failures(sudo)
 
 
 @pytest.fixture
@@ -88,7 +105,7 @@ def maintenance(sudo: Any) -> Iterator[Any]:
     sudo.check_output(f"touch {MAINTENANCE}")
     yield sudo
     sudo.check_output(f"rm {MAINTENANCE}")
-    time.sleep(WELL_SECONDS)
+    forget_failures(sudo)
 
 
 def test_service(host: Any) -> None:
@@ -408,23 +425,26 @@ def test_a_confirmed_answer_is_fresh_again(host: Any) -> None:
     assert "upstream" in second.headers["server-timing"]
 
 
-@pytest.mark.parametrize("failure", ["500", "502", "503", "504"])
-def test_an_old_answer_is_shown_while_the_origin_fails(host: Any, mode: Any, failure: str) -> None:
-    first = ask(host, f"{SHOP}/products/brief-{failure}")
+def test_an_old_answer_is_shown_while_the_origin_fails(host: Any, mode: Any) -> None:
+    firsts = {status: ask(host, f"{SHOP}/products/brief-{status}") for status in ("500", "502", "503", "504")}
     time.sleep(TOO_OLD_SECONDS)
-    mode(failure)
-    for _ in range(3):
-        answer = ask(host, f"{SHOP}/products/brief-{failure}")
-        assert (answer.status, answer.headers["x-cache"]) == (200, "STALE")
-        assert reached_router(answer) == reached_router(first)
+    for failure, first in firsts.items():
+        mode(failure)
+        for _ in range(3):
+            answer = ask(host, f"{SHOP}/products/brief-{failure}")
+            assert (answer.status, answer.headers["x-cache"]) == (200, "STALE"), failure
+            assert reached_router(answer) == reached_router(first)
+        forget_failures(host)
 
 
-@pytest.mark.parametrize("status", ["404", "403", "429"])
-def test_an_answer_that_is_no_failure_replaces_the_old_one(host: Any, mode: Any, status: str) -> None:
-    ask(host, f"{SHOP}/products/brief-{status}")
+def test_an_answer_that_is_no_failure_replaces_the_old_one(host: Any, mode: Any) -> None:
+    statuses = ("404", "403", "429")
+    for status in statuses:
+        ask(host, f"{SHOP}/products/brief-{status}")
     time.sleep(TOO_OLD_SECONDS)
-    mode(status)
-    assert ask(host, f"{SHOP}/products/brief-{status}").status == int(status)
+    for status in statuses:
+        mode(status)
+        assert ask(host, f"{SHOP}/products/brief-{status}").status == int(status)
 
 
 def test_readers_do_not_wait_for_a_dead_origin(host: Any, mode: Any) -> None:
@@ -451,8 +471,8 @@ def test_kept_answers_survive_the_router(host: Any, sudo: Any) -> None:
         answer = ask(host, f"{SHOP}/products/brief-router")
         missing = ask(host, f"{SHOP}/products/brief-router-missing")
     finally:
-        sudo.check_output("systemctl start router")
-        time.sleep(WELL_SECONDS)
+        start_router(sudo)
+        forget_failures(sudo)
     assert (answer.status, answer.headers["x-cache"]) == (200, "STALE")
     assert reached_router(answer) == reached_router(first)
     assert (missing.status, missing.headers["retry-after"]) == (503, "1")
@@ -467,6 +487,11 @@ def test_what_is_not_kept_asks_an_origin_that_failed_all_the_same(host: Any, mod
     answer = ask(host, f"{SHOP}/products/fresh-open")
     assert (answer.status, answer.headers["x-cache"]) == (200, "BYPASS")
     assert ask(host, f"{SHOP}/products/fresh-open").headers["x-cache"] == "HIT"
+    wait(
+        lambda: ask(host, f"{SHOP}/products/fresh-{uuid.uuid4()}").headers["x-cache"] == "MISS",
+        RETRY_SECONDS + 3,
+        "NGINX to try the origin again",
+    )
 
 
 @pytest.mark.parametrize(("accepts", "encoding"), [("br, gzip", "br"), ("gzip", "gzip"), ("identity", None)])
