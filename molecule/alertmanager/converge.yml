@@ -59,3 +59,4 @@
     - role: tandem.platform.base
     - role: tandem.platform.certificates
     - role: tandem.platform.alertmanager
+      tags: [alertmanager]

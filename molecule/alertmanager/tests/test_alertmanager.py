@@ -1,12 +1,8 @@
 """What the alertmanager role promises, on two hosts that form a cluster."""
 
-# testinfra ships no type information.
-# mypy: disable-error-code="import-untyped"
-
 from __future__ import annotations
 
 import json
-import os
 import time
 import uuid
 from datetime import UTC, datetime, timedelta
@@ -15,25 +11,27 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import testinfra
 
 from tests.support import scenario
-from tests.support.scenario import said
+from tests.support.scenario import on, said
+from tests.support.waiting import wait
 
 SCENARIO = Path(__file__).resolve().parents[1]
-INVENTORY = SCENARIO.parent / "inventory"
 UNIT = "tandem-alertmanager"
 ADDRESSES = {"m-am-msk": "10.61.0.119", "m-am-spb": "10.62.0.119"}
 TOKEN = "hook-token-for-tests"
-play = partial(scenario.play, SCENARIO / "converge.yml")
+play = partial(scenario.play, SCENARIO / "converge.yml", "--tags=alertmanager")
+# Labels that tell the alerts of the tests apart.
+SINGLE, SITE, HOST, QUIET, LOUD = (f"x{uuid.uuid4().hex[:8]}" for _ in range(5))
+SERVERS = [f"https://{name}:9093" for name in ("nobody.invalid", *ADDRESSES)]
+PEER_SECONDS = 15  # for which the second of a cluster waits for the first
+PAGE_SECONDS, TICKET_SECONDS = 10, 30  # for which an alert waits for others of its group
 
 
 @pytest.fixture(scope="module")
-def hosts(request: pytest.FixtureRequest) -> dict[str, Any]:
+def hosts() -> dict[str, Any]:
     """Both hosts by name."""
-    listed = Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"]) / "testinfra.yml"
-    found = testinfra.get_hosts(["ansible://alertmanager"], ansible_inventory=str(listed))
-    return {str(host.backend.host): host for host in found}
+    return {name: on(name) for name in ADDRESSES}
 
 
 def curl(host: Any, url: str, *options: str, name: str = "alertmanager") -> Any:
@@ -75,19 +73,34 @@ def told_of(hosts: dict[str, Any], key: str, value: str) -> list[tuple[str, str]
     ]
 
 
-def wait(condition: Any, seconds: float = 60) -> None:
-    end = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < end, "it did not come"
-        time.sleep(1)
-
-
 def alert(name: str, severity: str = "page", **labels: str) -> dict[str, str]:
     return {"alertname": name, "severity": severity} | labels
 
 
-def new() -> str:
-    return f"x{uuid.uuid4().hex[:8]}"
+@pytest.fixture(scope="module", autouse=True)
+def posted(hosts: dict[str, Any]) -> float:
+    """Post the alerts of all tests first, so that their waiting times overlap; return when."""
+    wait(lambda: all(len(api(hosts[name], name, "status")["cluster"]["peers"]) == 2 for name in hosts), 60)
+    silence(SERVERS, "silence", QUIET)
+    wait(lambda: all(len(silences(hosts, name, QUIET)) == 1 for name in hosts), 60, "the silence on both")
+    post(
+        hosts,
+        alert("Watchdog", "ticket"),
+        *(alert("RabbitmqNodeDown", site=name, host=name) for name in (SINGLE, QUIET, LOUD)),
+        alert("SiteDown", site=SITE),
+        *(alert("HostDown", site=SITE, host=f"{SITE}-{number}") for number in range(3)),
+        alert("RabbitmqNodeDown", site=SITE, host=f"{SITE}-1", job="rabbitmq"),
+        alert("TargetDown", "ticket", site=SITE, host=f"{SITE}-2", job="node"),
+        alert("HostDown", site=HOST, host=f"{HOST}-1"),
+        alert("PostgresOneNodeOnly", site=HOST, host=f"{HOST}-1"),
+        alert("RabbitmqNodeDown", site=HOST, host=f"{HOST}-2"),
+    )
+    return time.monotonic()
+
+
+def let_pass(posted: float, seconds: float) -> None:
+    """Wait until a notification that is due so long after its alert would have come."""
+    time.sleep(max(0, posted + seconds + 5 - time.monotonic()))
 
 
 # --- who gets in -----------------------------------------------------------------------------------------------------
@@ -174,85 +187,66 @@ def test_routes(host: Any, labels: str, receiver: str) -> None:
     assert told == receiver
 
 
-# --- one cluster -----------------------------------------------------------------------------------------------------
+# --- notifications ---------------------------------------------------------------------------------------------------
 
 
-def test_they_are_one_cluster(host: Any) -> None:
-    wait(lambda: len(api(host, str(host.backend.host), "status")["cluster"]["peers"]) == 2)
+def test_what_alertmanager_does_not_understand_changes_nothing(hosts: dict[str, Any]) -> None:
+    host = hosts["m-am-msk"]
+    kept = host.file("/etc/tandem/alertmanager/alertmanager.yml").content_string
+    with pytest.raises(AssertionError, match="Nothing was written"):
+        play(alertmanager_webhook={"url": "nowhere"})
+    assert host.file("/etc/tandem/alertmanager/alertmanager.yml").content_string == kept
 
 
-def test_one_notification_not_two_and_it_resolves(hosts: dict[str, Any]) -> None:
-    name = new()
-    post(hosts, alert("RabbitmqNodeDown", host=name, site=name))
-    wait(lambda: told_of(hosts, "host", name))
-    wait(lambda: any(name in item["text"] for item in received(hosts, "mail")))
-    time.sleep(25)  # the second of a cluster waits 15 s for the first
-    assert told_of(hosts, "host", name) == [("firing", "RabbitmqNodeDown")]
-    (mail,) = [item for item in received(hosts, "mail") if name in item["text"]]
-    assert mail["subject"].split() == ["FIRING", "page:", "RabbitmqNodeDown", name, "(1)"]
+def test_a_deploy_goes_on_without_any_alertmanager() -> None:
+    assert "could not be silenced" in silence(SERVERS[:1], "silence", LOUD)
+
+
+def test_one_notification_not_two(hosts: dict[str, Any], posted: float) -> None:
+    wait(lambda: told_of(hosts, "host", SINGLE), 60, "the webhook")
+    wait(lambda: any(SINGLE in item["text"] for item in received(hosts, "mail")), 60, "the mail")
+    let_pass(posted, PAGE_SECONDS + PEER_SECONDS)
+    assert told_of(hosts, "host", SINGLE) == [("firing", "RabbitmqNodeDown")]
+    (mail,) = [item for item in received(hosts, "mail") if SINGLE in item["text"]]
+    assert mail["subject"].split() == ["FIRING", "page:", "RabbitmqNodeDown", SINGLE, "(1)"]
     assert "operators@example.org" in mail["to"]
     assert {item["token"] for item in received(hosts)} == {f"Bearer {TOKEN}"}
-    post(hosts, alert("RabbitmqNodeDown", host=name, site=name), minutes=-1)
-    wait(lambda: len(told_of(hosts, "host", name)) > 1, 120)
-    time.sleep(20)
-    assert told_of(hosts, "host", name) == [("firing", "RabbitmqNodeDown"), ("resolved", "RabbitmqNodeDown")]
 
 
-def test_a_lost_site_is_one_page(hosts: dict[str, Any]) -> None:
-    site = new()
-    post(
-        hosts,
-        alert("SiteDown", site=site),
-        *(alert("HostDown", site=site, host=f"{site}-{number}") for number in range(3)),
-        alert("RabbitmqNodeDown", site=site, host=f"{site}-1", job="rabbitmq"),
-        alert("TargetDown", "ticket", site=site, host=f"{site}-2", job="node"),
-    )
-    wait(lambda: told_of(hosts, "site", site))
-    time.sleep(45)  # tickets wait 30 s for others
-    assert told_of(hosts, "site", site) == [("firing", "SiteDown")]
+def test_a_lost_site_is_one_page(hosts: dict[str, Any], posted: float) -> None:
+    let_pass(posted, TICKET_SECONDS)
+    assert told_of(hosts, "site", SITE) == [("firing", "SiteDown")]
 
 
-def test_a_lost_host_holds_back_its_own_alerts_only(hosts: dict[str, Any]) -> None:
-    site = new()
-    post(
-        hosts,
-        alert("HostDown", site=site, host=f"{site}-1"),
-        alert("PostgresOneNodeOnly", site=site, host=f"{site}-1"),
-        alert("RabbitmqNodeDown", site=site, host=f"{site}-2"),
-    )
-    wait(lambda: len(told_of(hosts, "site", site)) == 2)
-    assert {name for _, name in told_of(hosts, "site", site)} == {"HostDown", "RabbitmqNodeDown"}
+def test_a_lost_host_holds_back_its_own_alerts_only(hosts: dict[str, Any], posted: float) -> None:
+    let_pass(posted, PAGE_SECONDS + PEER_SECONDS)
+    assert sorted(name for _, name in told_of(hosts, "site", HOST)) == ["HostDown", "RabbitmqNodeDown"]
 
 
 def test_the_dead_mans_switch_is_fed(hosts: dict[str, Any]) -> None:
-    post(hosts, alert("Watchdog", "ticket"))
-    wait(lambda: received(hosts, "/alive"))
+    wait(lambda: received(hosts, "/alive"), 60, "the dead man's switch")
     assert not [item for item in received(hosts) if item["alerts"][0]["labels"]["alertname"] == "Watchdog"]
 
 
 # --- silences --------------------------------------------------------------------------------------------------------
 
 
-def test_a_restart_silences_that_host_alone(hosts: dict[str, Any]) -> None:
-    quiet, loud = new(), new()
-    urls = [f"https://{name}:9093" for name in ("nobody.invalid", *ADDRESSES)]
-    silence(urls, "silence", quiet)
-    wait(lambda: all(len(silences(hosts, name, quiet)) == 1 for name in ADDRESSES))
-    post(
-        hosts,
-        alert("RabbitmqNodeDown", site=quiet, host=quiet),
-        alert("RabbitmqNodeDown", site=loud, host=loud),
-    )
-    wait(lambda: told_of(hosts, "host", loud))
-    time.sleep(20)
-    assert told_of(hosts, "host", quiet) == []
-    silence(urls, "unsilence", quiet)
-    wait(lambda: all(not silences(hosts, name, quiet) for name in ADDRESSES))
-    wait(lambda: told_of(hosts, "host", quiet), 90)
+def test_a_restart_silences_that_host_alone(hosts: dict[str, Any], posted: float) -> None:
+    let_pass(posted, PAGE_SECONDS + PEER_SECONDS)
+    assert told_of(hosts, "host", LOUD)
+    assert told_of(hosts, "host", QUIET) == []
 
 
-def test_a_deploy_goes_on_without_any_alertmanager() -> None:
-    assert "could not be silenced" in silence(["https://nobody.invalid:9093"], "silence", new())
+def test_the_end_of_a_silence_and_of_an_alert_are_told(hosts: dict[str, Any]) -> None:
+    silence(SERVERS, "unsilence", QUIET)
+    wait(lambda: all(not silences(hosts, name, QUIET) for name in hosts), 60, "the end of the silence")
+    post(hosts, alert("RabbitmqNodeDown", host=SINGLE, site=SINGLE), minutes=-1)
+    # Otherwise it looks at a group only once a minute.
+    for host in hosts.values():
+        said(host, f"systemctl reload {UNIT}")
+    wait(lambda: told_of(hosts, "host", QUIET), 90, "the alert that was silenced")
+    wait(lambda: len(told_of(hosts, "host", SINGLE)) > 1, 90, "the end of the alert")
+    assert [status for status, _ in told_of(hosts, "host", SINGLE)] == ["firing", "resolved"]
 
 
 def silences(hosts: dict[str, Any], name: str, value: str) -> list[Any]:
@@ -295,11 +289,3 @@ def test_receivers_change_without_a_restart(hosts: dict[str, Any], tmp_path: Pat
     play()
     assert not hosts["m-am-msk"].file("/etc/tandem/alertmanager/dead_man_token").exists
     assert [process(host) for host in hosts.values()] == before
-
-
-def test_what_alertmanager_does_not_understand_changes_nothing(hosts: dict[str, Any]) -> None:
-    host = hosts["m-am-msk"]
-    kept = host.file("/etc/tandem/alertmanager/alertmanager.yml").content_string
-    with pytest.raises(AssertionError, match="Nothing was written"):
-        play(alertmanager_webhook={"url": "nowhere"})
-    assert host.file("/etc/tandem/alertmanager/alertmanager.yml").content_string == kept

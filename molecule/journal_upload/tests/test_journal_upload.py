@@ -8,16 +8,19 @@ from __future__ import annotations
 import time
 import uuid
 from collections.abc import Iterator
+from itertools import cycle
 from pathlib import Path
 
 import pytest
 
 from lab import Lab
 from tests.support.log_store import LogStore, LogStoreError
+from tests.support.waiting import wait
 
 MSK, SPB = "m-upload-msk", "m-upload-spb"
 SERVICES = ("orders", "users", "products")
-OUTAGE = 120
+OUTAGE = 20
+"""Seconds; twice the time that an uploader sends again at its start."""
 ARRIVES = 120
 """Seconds until all entries are in a store again; uploaders wait up to 30 s before they restart."""
 
@@ -55,11 +58,13 @@ def stores(lab: Lab) -> list[LogStore]:
 
 @pytest.fixture(autouse=True)
 def _started(lab: Lab) -> Iterator[None]:
+    """Afterwards all runs, and systemd has forgotten the failures for which it delays the next start."""
     yield
     for host in (MSK, SPB):
         if not lab.running(host):
             lab.boot(host)
         lab.run(host, ["systemctl", "start", "tandem-victoria-logs"], check=True)
+        lab.run(host, ["systemctl", "reset-failed", "journal-upload-*"], check=True)
 
 
 def write(lab: Lab, host: str, count: int, rate: float) -> tuple[str, set[str]]:
@@ -95,13 +100,13 @@ def wait_stored(store: LogStore, mark: str, lines: set[str]) -> float:
         assert time.monotonic() < began + ARRIVES, (
             f"{store.host} lacks {len(missing)} of {len(lines)} lines, such as {min(missing)}. {problem}"
         )
-        time.sleep(2)
+        time.sleep(1)
 
 
 def test_all_journals_arrive_in_both_stores(lab: Lab, stores: list[LogStore]) -> None:
     """Also when several journals are written at the same time."""
     mark, lines = write(lab, MSK, 10000, 2000)
-    time.sleep(6)
+    time.sleep(5)  # the time of writing
     for store in stores:
         print(f"{store.host}: {wait_stored(store, mark, lines):.0f} s")
 
@@ -117,40 +122,39 @@ def test_unusual_entries_arrive_and_stop_no_others(lab: Lab, stores: list[LogSto
     wait_stored(stores[0], mark, {f"{mark} two\nlines", f"{mark} \0 ü", cut, f"{mark} last"})
 
 
-def test_a_store_that_is_stopped_gets_the_missing_entries(lab: Lab, stores: list[LogStore]) -> None:
+def test_neither_a_stopped_store_nor_a_killed_uploader_loses_entries(
+    lab: Lab, stores: list[LogStore]
+) -> None:
+    """The store of one site is stopped, and the uploader for the other one is killed again and again."""
     msk, spb = stores
-    mark, lines = write(lab, MSK, OUTAGE * 20, 20)
+    mark, lines = write(lab, MSK, OUTAGE * 300, 300)
     lab.run(SPB, ["systemctl", "stop", "tandem-victoria-logs"], check=True)
-    time.sleep(OUTAGE + 5)
-    print(f"available: {wait_stored(msk, mark, lines):.0f} s")
+    end = time.monotonic() + OUTAGE
+    for pause in cycle((1, 4 / 3, 5 / 3)):
+        time.sleep(pause)
+        lab.run(MSK, ["systemctl", "kill", "-s", "KILL", "journal-upload-msk"], check=True)
+        # systemd would wait longer each time.
+        lab.run(MSK, ["systemctl", "restart", "journal-upload-msk"], check=True)
+        if time.monotonic() > end:
+            break
+    print(f"killed uploader: {wait_stored(msk, mark, lines):.0f} s")
     lab.run(SPB, ["systemctl", "start", "tandem-victoria-logs"], check=True)
-    print(f"stopped for {OUTAGE} s: {wait_stored(spb, mark, lines):.0f} s")
-
-
-def test_killed_uploaders_lose_nothing(lab: Lab, stores: list[LogStore]) -> None:
-    mark, lines = write(lab, MSK, 20 * 300, 300)
-    for number in range(18):
-        time.sleep(1 + number % 3 / 3)
-        lab.run(MSK, ["systemctl", "kill", "-s", "KILL", "journal-upload-*"])
-    for store in stores:
-        print(f"{store.host}: {wait_stored(store, mark, lines):.0f} s")
+    print(f"stopped store: {wait_stored(spb, mark, lines):.0f} s")
 
 
 def test_a_power_loss_loses_nothing_that_a_journal_still_has(lab: Lab, stores: list[LogStore]) -> None:
     """Neither entries of the host nor those that its store had accepted from others."""
-    own, _ = write(lab, SPB, 6000, 100)
-    others, lines = write(lab, MSK, 6000, 100)
-    time.sleep(20)
+    own, _ = write(lab, SPB, 3000, 100)
+    others, lines = write(lab, MSK, 3000, 100)
+    wait(lambda: len(kept(lab, SPB, own)) > 4 * 1500, 60, "half of the lines")
     for service in SERVICES:
         lab.run(SPB, ["journalctl", f"--namespace={service}", "--sync"], check=True)
     lab.run(SPB, ["journalctl", "--sync"], check=True)
-    time.sleep(5)
+    time.sleep(5)  # for entries that are sent, but not on the disk
     lab.power_loss(SPB)
-    time.sleep(5)
     lab.boot(SPB)
     survived = kept(lab, SPB, own)
     assert len(survived) > 4 * 1500, "the journals kept too little to prove anything"
-    time.sleep(35)
     for store in stores:
         print(f"{store.host}: {wait_stored(store, others, lines):.0f} s")
         print(f"{store.host}: {wait_stored(store, own, survived):.0f} s, {len(survived)} lines survived")
