@@ -25,6 +25,7 @@
   gather_facts: false
   serial: 1
   any_errors_fatal: true
+  tags: [restart]
   tasks:
     - name: Restart
       ansible.builtin.include_role:

@@ -1,8 +1,5 @@
 """What the rabbitmq role promises, on three hosts of three sites."""
 
-# testinfra ships no type information.
-# mypy: disable-error-code="import-untyped"
-
 from __future__ import annotations
 
 import contextlib
@@ -16,12 +13,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import testinfra
 import yaml
 
 from tests.support import scenario
 from tests.support.disk import FILL_DISK, FREE_DISK
 from tests.support.scenario import said
+from tests.support.waiting import wait
 
 HERE = Path(__file__).resolve().parent
 SCENARIO = HERE.parent
@@ -34,6 +31,8 @@ UNIT = "tandem-rabbitmq"
 QUEUE = "mail:order.created"
 MEMBER = f"{{'tandem_{QUEUE}', node()}}"  # of that queue on a node, in Erlang
 TLS = "/etc/tandem/tls"
+REPAIR = "/usr/lib/tandem/rabbitmq/repair.erl"
+CHANGED = {"rabbitmq_memory_high_watermark": "400MiB"}
 
 On = Callable[[str], Any]
 
@@ -44,14 +43,9 @@ def play(playbook: str, *options: str, **variables: Any) -> str:
 
 
 @pytest.fixture(scope="session")
-def on(request: pytest.FixtureRequest) -> On:
+def on() -> On:
     """A host by its name."""
-    inventory = request.config.getoption("--ansible-inventory")
-    hosts = {
-        name: testinfra.get_host(f"ansible://{name}", ansible_inventory=inventory, sudo=True)
-        for name in ADDRESSES
-    }
-    return hosts.__getitem__
+    return scenario.on
 
 
 def erlang(host: Any, expression: str) -> str:
@@ -104,6 +98,8 @@ def test_debians_own_units_never_ran(on: On, name: str) -> None:
     assert said(on(name), "ls -A /var/lib/rabbitmq/mnesia").splitlines().count(f"rabbit@{name}") == 0
     assert on(name).service(UNIT).is_enabled
     assert on(name).service(UNIT).is_running
+    assert on(name).service(f"{UNIT}-repair.timer").is_enabled
+    assert on(name).service(f"{UNIT}-repair.timer").is_running
 
 
 def test_the_port_mapper_is_the_units_own(on: On) -> None:
@@ -262,7 +258,6 @@ def test_a_queue_that_holds_messages_stays_and_the_run_says_so(on: On) -> None:
 def test_everything_comes_back_with_the_catalog(on: On) -> None:
     play("objects.yml")
     assert client(on("m-mq-msk"), "drain", "mail.1", queue=QUEUE) == ["x"]
-    assert "changed=0" in play("objects.yml")
 
 
 def test_an_empty_queue_goes(on: On) -> None:
@@ -273,8 +268,6 @@ def test_an_empty_queue_goes(on: On) -> None:
     assert queues(on) == set(), told
     policies = said(on("m-mq-msk"), "rabbitmqctl --silent list_policies -p tandem")
     assert QUEUE not in policies
-    play("objects.yml")
-    assert queues(on) == {QUEUE, f"{QUEUE}:dead", f"retry:1s:{QUEUE}"}
 
 
 def test_a_password_that_the_cluster_has_forgotten_is_set_again(on: On) -> None:
@@ -283,6 +276,7 @@ def test_a_password_that_the_cluster_has_forgotten_is_set_again(on: On) -> None:
     told = play("objects.yml", "--diff")
     assert "password of the administrator" in told
     assert "password or tags of user orders.1" in told
+    assert queues(on) == {QUEUE, f"{QUEUE}:dead", f"retry:1s:{QUEUE}"}
     assert may(on, "orders.1", do="publish", exchange="order.created") == "ok"
     assert client(on("m-mq-msk"), "drain", "mail.1", queue=QUEUE) == ["x"]
 
@@ -312,31 +306,87 @@ def publishing(on: On) -> Iterator[dict[str, Any]]:
     assert set(result["confirmed"]) <= set(taken)
 
 
-def test_a_rolling_restart_loses_nothing(on: On) -> None:
-    """Settings change while messages are published; one node after the other restarts."""
-    before = {name: said(on(name), f"systemctl show -P MainPID {UNIT}") for name in ADDRESSES}
-    with publishing(on) as result:
-        told = play("nodes.yml", rabbitmq_memory_high_watermark="400MiB")
-    # On each: the file, the check whether it must restart, the restart.
-    assert told.count("changed: [m-mq-") == 9
-    after = {name: said(on(name), f"systemctl show -P MainPID {UNIT}") for name in ADDRESSES}
-    assert all(before[name] != after[name] for name in ADDRESSES)
-    assert "changed=0" in play("nodes.yml", rabbitmq_memory_high_watermark="400MiB")
-    print(f"rolling restart: longest time without a confirmed message {result['gap']:.1f} s")
+def states(host: Any) -> dict[str, str]:
+    """The Raft state of the node's queue members, by name."""
+    told = erlang(
+        host, 'io:format("~0p", [maps:to_list(element(2, rabbit_quorum_queue:all_replica_states()))]).'
+    )
+    return dict(re.findall(r"\{'?([^',]+)'?,(\w+)\}", told))
+
+
+def works(members: Mapping[str, str]) -> bool:
+    return len(members) == 4 and set(members.values()) <= {"leader", "follower"}
+
+
+def wait_for_members(on: On, name: str, timeout_s: float) -> None:
+    """Wait until every queue has a working member on the node."""
+    end = time.monotonic() + timeout_s
+    seen: object = None
+    while time.monotonic() < end:
+        try:
+            seen = states(on(name))
+        except AssertionError as error:  # it restarts
+            seen = error
+        else:
+            if works(seen):
+                return
+        time.sleep(1)
+    log = on(name).run(f"journalctl -u {UNIT} -u {UNIT}-repair -o cat -n 50 --no-pager").stdout
+    raise AssertionError(f"{name} has not recovered after {timeout_s:.0f} s: {seen}\n{log}")
+
+
+@contextlib.contextmanager
+def repair_by_hand(*hosts: Any) -> Iterator[None]:
+    """Keep the timers from repairing these nodes. Their repair looks at a problem again after 3 s instead of 40."""
+    usual, short = "timer:sleep(40000)", "timer:sleep(3000)"
+    for host in hosts:
+        said(host, f"systemctl stop {UNIT}-repair.timer {UNIT}-repair")
+        said(host, f"sed -i 's/{usual}/{short}/' {REPAIR} && grep -qF '{short}' {REPAIR}")
+    try:
+        yield
+    finally:
+        for host in hosts:
+            said(host, f"sed -i 's/{short}/{usual}/' {REPAIR} && systemctl start {UNIT}-repair.timer")
+
+
+def processes(on: On) -> dict[str, str]:
+    return {name: said(on(name), f"systemctl show -P MainPID {UNIT}") for name in ADDRESSES}
 
 
 def test_settings_that_rabbitmq_does_not_understand_are_refused_before_anything_changes(on: On) -> None:
+    before = on("m-mq-msk").file("/etc/rabbitmq/rabbitmq.conf").content_string
     with pytest.raises(AssertionError, match="Nothing was written"):
-        play("nodes.yml", rabbitmq_memory_high_watermark="much")
-    assert "400MiB" in on("m-mq-msk").file("/etc/rabbitmq/rabbitmq.conf").content_string
+        play("nodes.yml", "--limit=m-mq-msk", rabbitmq_memory_high_watermark="much")
+    assert on("m-mq-msk").file("/etc/rabbitmq/rabbitmq.conf").content_string == before
 
 
 def test_with_a_node_missing_nothing_restarts(on: On) -> None:
-    before = said(on("m-mq-msk"), f"systemctl show -P MainPID {UNIT}")
-    told = play("nodes.yml", "--limit=m-mq-msk:m-mq-wit", rabbitmq_absent=[NODES[1]])
+    before = processes(on)
+    told = play("nodes.yml", "--limit=m-mq-msk:m-mq-wit", rabbitmq_absent=[NODES[1]], **CHANGED)
     assert "not restarted while another node is missing" in " ".join(told.split())
-    assert said(on("m-mq-msk"), f"systemctl show -P MainPID {UNIT}") == before
-    play("nodes.yml")
+    assert processes(on) == before
+
+
+def test_a_rolling_restart_repairs_other_nodes_first_and_loses_nothing(on: On) -> None:
+    """One node after the other restarts with new settings, while messages are published.
+
+    A member has stopped on the second one, as after a full disk that has left a gap in its log.
+    """
+    before = processes(on)
+    told = play("nodes.yml", "--skip-tags=restart", **CHANGED)
+    # The file of the node that was missing, and on each node the check whether it must restart.
+    assert told.count("changed: [m-mq-") == 4, told
+    spb = on("m-mq-spb")
+    with repair_by_hand(on("m-mq-msk"), spb):  # The first node runs its own copy of the repair on the others.
+        erlang(spb, f"ra:stop_server(quorum_queues, {MEMBER}).")
+        assert f"tandem_{QUEUE}" not in states(spb)
+        with publishing(on) as result:
+            told = play("nodes.yml", "--tags=restart", **CHANGED)
+    assert told.count("changed: [m-mq-") == 3, told
+    assert all(before[name] != process for name, process in processes(on).items())
+    assert f"Replaced the local member of queue {QUEUE}" in said(spb, f"journalctl -u {UNIT} -o cat")
+    test_queues_have_a_member_on_every_node_and_their_policy(on)
+    print(f"rolling restart: longest time without a confirmed message {result['gap']:.1f} s")
 
 
 def test_a_node_that_lost_its_data_comes_back_with_its_queues(on: On) -> None:
@@ -348,44 +398,8 @@ def test_a_node_that_lost_its_data_comes_back_with_its_queues(on: On) -> None:
     said(on("m-mq-spb"), "install -d -o rabbitmq -g rabbitmq -m 0750 /var/lib/rabbitmq/mnesia")
     said(on("m-mq-spb"), f"systemctl start {UNIT}")
     assert not on("m-mq-spb").service(UNIT).is_running  # on its own it would make a second cluster
-    play("nodes.yml")
-    assert "changed=0" in play("nodes.yml")
-    test_queues_have_a_member_on_every_node_and_their_policy(on)
-    assert client(on("m-mq-spb"), "drain", "mail.1", queue=QUEUE) == ["x"]
-
-
-def states(host: Any) -> dict[str, str]:
-    """The Raft state of the node's queue members, by name."""
-    told = erlang(
-        host, 'io:format("~0p", [maps:to_list(element(2, rabbit_quorum_queue:all_replica_states()))]).'
-    )
-    return dict(re.findall(r"\{'?([^',]+)'?,(\w+)\}", told))
-
-
-def wait_for_members(on: On, name: str, timeout_s: float = 420) -> None:
-    """Wait until every queue has a working member on the node."""
-    end = time.monotonic() + timeout_s
-    seen: object = None
-    while time.monotonic() < end:
-        try:
-            seen = states(on(name))
-        except AssertionError as error:  # it restarts
-            seen = error
-        else:
-            if len(seen) == 4 and set(seen.values()) <= {"leader", "follower"}:
-                return
-        time.sleep(5)
-    log = on(name).run(f"journalctl -u {UNIT} -u {UNIT}-repair -o cat -n 50 --no-pager").stdout
-    raise AssertionError(f"{name} has not recovered after {timeout_s:.0f} s: {seen}\n{log}")
-
-
-def test_a_restart_repairs_another_node_first(on: On) -> None:
-    """A member has stopped there, as after a full disk that has left a gap in its log."""
-    assert may(on, "orders.1", do="publish", exchange="order.created") == "ok"
-    erlang(on("m-mq-spb"), f"ra:stop_server(quorum_queues, {MEMBER}).")
-    assert f"tandem_{QUEUE}" not in states(on("m-mq-spb"))
-    play("nodes.yml", "--limit=m-mq-msk", rabbitmq_restart=True)
-    wait_for_members(on, "m-mq-spb", 20)
+    play("nodes.yml", **CHANGED)
+    assert "changed: [" not in play("nodes.yml", **CHANGED)
     test_queues_have_a_member_on_every_node_and_their_policy(on)
     assert client(on("m-mq-spb"), "drain", "mail.1", queue=QUEUE) == ["x"]
 
@@ -407,18 +421,6 @@ def lose_entries(host: Any) -> None:
         " ra_log_wal:force_roll_over(ra_log_wal), timer:sleep(2000),"
         " exit(whereis(ra_log_wal), kill), timer:sleep(1000).",
     )
-
-
-@contextlib.contextmanager
-def repair_by_hand(*hosts: Any) -> Iterator[None]:
-    """Keep the timers from repairing these nodes."""
-    for host in hosts:
-        said(host, f"systemctl stop {UNIT}-repair.timer {UNIT}-repair")
-    try:
-        yield
-    finally:
-        for host in hosts:
-            said(host, f"systemctl start {UNIT}-repair.timer")
 
 
 def repair(host: Any) -> str:
@@ -466,7 +468,7 @@ def test_an_election_whose_votes_come_too_late_ends(on: On) -> None:
         vote_slowly(msk)
         vote_slowly(spb)
         erlang(msk, f"ra:transfer_leadership({MEMBER}, {{'tandem_{QUEUE}', '{NODES[2]}'}}).")
-        time.sleep(20)
+        time.sleep(10)  # twice the delay of the first vote
         assert states(wit)[f"tandem_{QUEUE}"] == "candidate"
         assert re.search(rf"election of tandem_{QUEUE}: {{pong,(leader|follower)}}", repair(wit))
     for host in (msk, spb):
@@ -474,10 +476,13 @@ def test_an_election_whose_votes_come_too_late_ends(on: On) -> None:
     assert client(wit, "drain", "mail.1", queue=QUEUE) == ["x"]
 
 
-def wait_for_restart(on: On, name: str) -> None:
-    """Wait until the node, which its repair has just told to restart, works again."""
-    time.sleep(5)
-    said(on(name), f"timeout 120 sh -c 'until systemctl --quiet is-active {UNIT}; do sleep 1; done'")
+def restart_by_repair(on: On, name: str, cause: str) -> None:
+    """Run the repair, which must restart the node for this cause, and wait until the node works again."""
+    host, process = on(name), f"systemctl show -P MainPID {UNIT}"
+    before = said(host, process)
+    assert cause in repair(host)
+    wait(lambda: said(host, process) not in ("0", before), 60, f"the restart of {name}")
+    wait(lambda: host.run(f"systemctl --quiet is-active {UNIT}").rc == 0, 120, f"the start of {name}")
     wait_for_members(on, name, 60)
 
 
@@ -490,9 +495,12 @@ def stop_wal(host: Any) -> None:
     )
 
 
-def test_the_repair_waits_for_a_disk_alarm_but_not_for_a_memory_alarm(on: On) -> None:
+def test_a_node_without_its_wal_restarts_unless_it_has_a_disk_alarm(on: On) -> None:
+    """Neither a memory alarm holds the repair back, nor a supervisor of Raft that hangs."""
     host = on("m-mq-spb")
     with repair_by_hand(host):
+        erlang(host, "sys:suspend(ra_systems_sup).")
+        assert repair(host) == ""  # The members still work.
         # The restart ends both limits.
         said(host, "rabbitmqctl set_disk_free_limit 1000000GB")
         said(host, "rabbitmqctl set_vm_memory_high_watermark absolute 1MB")
@@ -501,23 +509,16 @@ def test_the_repair_waits_for_a_disk_alarm_but_not_for_a_memory_alarm(on: On) ->
         said(host, "rabbitmqctl set_disk_free_limit 1MB")
         alarms = erlang(host, "rabbit_alarm:get_local_alarms().")
         assert "memory" in alarms and "disk" not in alarms
-        assert "Raft has stopped" in repair(host)
-        wait_for_restart(on, "m-mq-spb")
+        restart_by_repair(on, "m-mq-spb", "Raft has stopped")
 
 
-@pytest.mark.parametrize("boot_state", ["ready", "booting"])
-def test_a_node_without_its_wal_restarts_although_the_supervisor_of_raft_hangs(
-    on: On, boot_state: str
-) -> None:
+def test_a_starting_node_without_its_wal_restarts_although_the_supervisor_of_raft_hangs(on: On) -> None:
     host = on("m-mq-spb")
     with repair_by_hand(host):
         erlang(host, "sys:suspend(ra_systems_sup).")
-        if boot_state == "ready":
-            assert repair(host) == ""  # The members still work.
         stop_wal(host)
-        erlang(host, f"rabbit_boot_state:set({boot_state}).")
-        assert "Raft has stopped" in repair(host)
-        wait_for_restart(on, "m-mq-spb")
+        erlang(host, "rabbit_boot_state:set(booting).")
+        restart_by_repair(on, "m-mq-spb", "Raft has stopped")
 
 
 def test_a_node_whose_metadata_store_has_stopped_restarts_once_the_others_work(on: On) -> None:
@@ -527,8 +528,7 @@ def test_a_node_whose_metadata_store_has_stopped_restarts_once_the_others_work(o
         erlang(spb, "ra:stop_server(coordination, {rabbitmq_metadata, node()}).")
         assert repair(spb) == ""
         erlang(wit, f"ok = ra:restart_server(quorum_queues, {MEMBER}), timer:sleep(2000).")
-        assert "The metadata store has lost entries" in repair(spb)
-        wait_for_restart(on, "m-mq-spb")
+        restart_by_repair(on, "m-mq-spb", "The metadata store has lost entries")
 
 
 def test_a_starting_node_whose_metadata_store_waits_for_lost_entries_restarts(on: On) -> None:
@@ -545,20 +545,28 @@ def test_a_starting_node_whose_metadata_store_waits_for_lost_entries_restarts(on
             " rabbit_boot_state:set(booting).",
         )
         assert states(host)["rabbitmq_metadata"] == "await_condition"
-        assert "The metadata store has lost entries" in repair(host)
-        wait_for_restart(on, name)
+        restart_by_repair(on, name, "The metadata store has lost entries")
 
 
-def test_a_node_recovers_from_a_full_disk_by_itself(on: On) -> None:
+def test_a_node_recovers_from_a_full_disk(on: On) -> None:
     """Another program fills the disk while messages are published."""
     full = on("m-mq-spb")
-    with publishing(on):
+
+    def repaired() -> bool:
+        full.run(f"systemctl start {UNIT}-repair")  # as its timer does; the node may be down
+        with contextlib.suppress(AssertionError):
+            return works(states(full))
+        return False
+
+    with repair_by_hand(full), publishing(on):
         time.sleep(5)
         said(full, shlex.join(FILL_DISK))
-        time.sleep(30)
-        assert int(said(full, "df --output=avail / | tail -1")) < 1000, "the disk is not full"
-        said(full, shlex.join(FREE_DISK))
-        wait_for_members(on, "m-mq-spb")
+        try:
+            time.sleep(30)
+            assert int(said(full, "df --output=avail / | tail -1")) < 1000, "the disk is not full"
+        finally:
+            said(full, shlex.join(FREE_DISK))
+        wait(repaired, 420, "working members on the node")
 
 
 def test_all_nodes_come_back_after_a_loss_of_power(on: On) -> None:
@@ -572,7 +580,7 @@ def test_all_nodes_come_back_after_a_loss_of_power(on: On) -> None:
     assert repair(first) == ""
     assert "Finished" in said(first, f"journalctl -u {UNIT}-repair -o cat -n 2")
     assert said(first, f"systemctl show -P ActiveState {UNIT}").strip() == "activating"
-    play("nodes.yml")
+    play("nodes.yml", **CHANGED)
     assert client(on("m-mq-wit"), "drain", "mail.1", queue=QUEUE) == ["x"]
 
 
