@@ -11,11 +11,12 @@ from pathlib import Path
 from typing import Any
 
 from tests.support.scenario import attempt
+from tests.support.waiting import wait
 
 ROOT = Path(__file__).resolve().parents[2]
 LOAD = ROOT / "molecule/service/files/load.py"
-# Requests in flight end, and callers notice that the load balancer is there again.
-CALM_SECONDS = 5
+# Requests go on for this time after a run, which has waited for the callers to return.
+AFTER_SECONDS = 2
 
 
 def show(host: Any, unit: str, name: str) -> str:
@@ -41,6 +42,12 @@ def run(*command: str) -> subprocess.CompletedProcess[str]:
     )
 
 
+def only(*entries: str) -> tuple[str, str]:
+    """Return the options with which a run has only these services; each is an expression in Jinja."""
+    listed = ", ".join(f"molecule_service | combine({entry})" for entry in entries)
+    return "-e", json.dumps({"service_list": "{{ [" + listed + "] }}"})
+
+
 def converge(*arguments: str, rc: int = 0) -> str:
     """Run the scenario's playbook with other variables; return what it printed."""
     code, output = attempt(ROOT / "molecule/service/converge.yml", *arguments)
@@ -55,15 +62,16 @@ def under_load(host: Any, name: str) -> Iterator[dict[str, Any]]:
     host.check_output(f"cat > /opt/load.py <<'EOL'\n{LOAD.read_text()}EOL")
     output = f"--property=StandardOutput=file:/run/{name}.out"
     host.check_output(f"systemd-run --unit={name} --collect {output} python3 /opt/load.py {name}")
+
+    def printed() -> str:
+        return str(host.run(f"cat /run/{name}.out").stdout)
+
     try:
-        time.sleep(CALM_SECONDS)
+        wait(lambda: "started" in printed(), 30, "the start of the load")
         yield result
-        time.sleep(CALM_SECONDS)
+        time.sleep(AFTER_SECONDS)
     finally:
         host.check_output(f"touch /run/{name}.stop")
-    deadline = time.monotonic() + 60
-    while "sent" not in host.file(f"/run/{name}.out").content_string:
-        assert time.monotonic() < deadline, "the load does not end"
-        time.sleep(1)
-    result |= json.loads(host.file(f"/run/{name}.out").content_string.splitlines()[-1])
+    wait(lambda: "sent" in printed(), 60, "the end of the load")
+    result |= json.loads(printed().splitlines()[-1])
     print(result)

@@ -1,7 +1,7 @@
 """Load through HAProxy, as an edge makes it: open loop, and only while HAProxy's health check says yes.
 
-Usage: load.py NAME. Goes on until the file /run/NAME.stop is there, ten minutes at most. Prints one JSON object:
-requests sent and failed per service, and how often HAProxy was down.
+Usage: load.py NAME. Goes on until the file /run/NAME.stop is there: 21 seconds at least, ten minutes at most. Prints
+one JSON object: requests sent and failed per service, and how often HAProxy was down.
 """
 
 import http.client
@@ -11,7 +11,7 @@ import threading
 import time
 from pathlib import Path
 
-MOST_SECONDS = 600
+LEAST_SECONDS, MOST_SECONDS = 21, 600
 PORT = 7443
 RATE = 10.0
 CHECK_SECONDS, FALL, RISE = 1.0, 2, 2
@@ -71,10 +71,11 @@ class Service:
 
 
 def main():
-    until, stop = time.monotonic() + MOST_SECONDS, Path(f"/run/{sys.argv[1]}.stop")
+    began, stop = time.monotonic(), Path(f"/run/{sys.argv[1]}.stop")
 
     def goes_on():
-        return time.monotonic() < until and not stop.exists()
+        seconds = time.monotonic() - began
+        return seconds < LEAST_SECONDS or (seconds < MOST_SECONDS and not stop.exists())
 
     services = [Service(name) for name in PATHS]
     for service in services:

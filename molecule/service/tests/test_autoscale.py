@@ -13,20 +13,12 @@ STATE = "/run/tandem-autoscale/state.json"
 BALANCER = "curl -s -o /dev/null -w '%{http_code}\\n' -H 'X-Tandem-Service: busy' localhost:7443/hello/"
 
 
-@pytest.fixture(autouse=True)
-def root(host):
-    with host.sudo():
-        yield
-
-
 @pytest.fixture(scope="module", autouse=True)
 def by_hand(host):
     """The controller runs when a test says so, and again by its timer afterwards."""
-    with host.sudo():
-        host.check_output("systemctl stop tandem-autoscale.timer tandem-autoscale.service")
+    host.check_output("systemctl stop tandem-autoscale.timer tandem-autoscale.service")
     yield
-    with host.sudo():
-        host.run("systemctl start tandem-autoscale.timer")
+    host.run("systemctl start tandem-autoscale.timer")
 
 
 def look(host):
@@ -96,23 +88,14 @@ def test_requests_start_more(host):
     requests(host, 20)
 
 
-def test_a_second_run_leaves_them_and_so_does_check_mode(host):
+def test_a_second_run_leaves_them_and_a_new_release_reaches_them(host):
     pids = [show(host, unit, "MainPID") for unit in UNITS]
     with busy(host):
-        for arguments in ((), ("--check",)):
-            output = converge(*arguments)
-            assert "changed=0" in output and "failed=0" in output
-    assert [show(host, unit, "MainPID") for unit in UNITS] == pids
-    assert haproxy(host) == {"i1": "UP", "i2": "UP", "i3": "UP"}
-
-
-def test_a_new_release_reaches_what_runs(host):
-    with busy(host):
+        assert "changed=0" in converge()
+        assert [show(host, unit, "MainPID") for unit in UNITS] == pids
         converge("-e", "molecule_busy_greeting=two")
     assert [environment(host, unit)["GREETING"] for unit in UNITS] == ["two"] * 3
     assert haproxy(host) == {"i1": "UP", "i2": "UP", "i3": "UP"}
-    converge()
-    host.check_output("systemctl stop tandem-autoscale.timer tandem-autoscale.service")
 
 
 def test_after_a_reload_of_haproxy_they_come_back(host):

@@ -6,18 +6,14 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.services import converge, environment, show, under_load
+from tests.support.services import converge, environment, only, show, under_load
 
 SETTINGS = "/etc/tandem/services"
 INSTANCES = ["hello@1", "hello@2", "solo@1", "worker@1", "helper@1"]
+# As test_autoscale.py has left it.
+BUSY = ("-e", "molecule_busy_greeting=two")
 TIMERS = ["tick", "nap"]
 USERS = ["svc-hello", "svc-solo", "svc-worker", "svc-helper", "svc-tick", "svc-nap"]
-
-
-@pytest.fixture(autouse=True)
-def root(host):
-    with host.sudo():
-        yield
 
 
 def sql(host, query):
@@ -81,9 +77,11 @@ class TestAsDeployed:
         secret = host.check_output("cat /run/credentials/hello@1.service/token")
         kept = host.check_output(f"find {SETTINGS} -path '*credentials/*' -type f").split()
         assert len(kept) >= 5
+        paths = " ".join([*kept, *host.check_output(f"find {SETTINGS} -name environment").split()])
+        readable = f"sh -c 'for path in {paths}; do if cat $path >/dev/null 2>&1; then echo $path; fi; done'"
+        assert host.check_output(readable).split() == paths.split()
         for user in [*USERS, "nobody"]:
-            for path in [*kept, *host.check_output(f"find {SETTINGS} -name environment").split()]:
-                assert host.run(f"runuser -u {user} -- cat {path}").rc != 0, f"{user} reads {path}"
+            assert host.check_output(f"runuser -u {user} -- {readable}") == "", user
         assert secret not in host.check_output("ps axww -o args")
 
     def test_public_half_of_a_key_is_handed_over(self, host):
@@ -215,7 +213,7 @@ class TestReleases:
         revisions = {unit: environment(host, unit)["TANDEM_REVISION"] for unit in INSTANCES}
         worker = show(host, "worker@1", "MainPID")
         with under_load(host, "releases") as result:
-            converge("-e", "molecule_greeting=two")
+            converge(*BUSY, "-e", "molecule_greeting=two")
         assert environment(host, "hello@1")["GREETING"] == "two"
         now = {unit: environment(host, unit)["TANDEM_REVISION"] for unit in INSTANCES}
         assert [unit for unit in INSTANCES if now[unit] != revisions[unit]] == [
@@ -237,7 +235,7 @@ class TestReleases:
 
     def test_broken_release_stops_at_its_first_instance(self, host):
         second = show(host, "hello@2", "MainPID")
-        output = converge("-e", "molecule_greeting=three", "-e", "molecule_broken=start", rc=2)
+        output = converge(*BUSY, "-e", "molecule_greeting=three", "-e", "molecule_broken=start", rc=2)
         assert "hello@1 on m-service does not start" in output
         assert "this release is broken on purpose" in output
         assert "It runs its previous revision again." in output
@@ -256,18 +254,14 @@ class TestReleases:
 
     def test_going_back_restarts_nothing(self, host):
         pids = [show(host, unit, "MainPID") for unit in INSTANCES]
-        converge("-e", "molecule_greeting=two")
+        converge(*BUSY, "-e", "molecule_greeting=two")
         assert [show(host, unit, "MainPID") for unit in INSTANCES] == pids
         assert host.check_output("find /etc/systemd/system -name '*@[0-9].service' -type f") == ""
 
     def test_fewer_instances_and_a_removed_service(self, host):
-        services = "[molecule_service | combine(molecule_hello) | combine({'instances': 1}),"
-        kept = ("worker", "helper", "watched", "errand")
-        services += ",".join(f" molecule_service | combine(molecule_{name})" for name in kept) + "]"
+        kept = (f"molecule_{name}" for name in ("worker", "helper", "watched", "errand"))
         first = show(host, "hello@1", "MainPID")
-        output = converge(
-            "-e", "molecule_greeting=two", "-e", json.dumps({"service_list": "{{ " + services + " }}"})
-        )
+        output = converge("-e", "molecule_greeting=two", *only("molecule_hello, {'instances': 1}", *kept))
         assert show(host, "hello@1", "MainPID") == first
         assert not host.service("hello@2").is_running and not host.service("hello@2").is_enabled
         assert "Removed: busy, nap, solo, tick." in output

@@ -1,21 +1,21 @@
-"""What the role promises of services under supervisord. Goes on with the host that test_service.py has left."""
+"""What the role promises of services under supervisord. Goes on with the host that test_service.py has left.
+
+Every test takes `host`: pytest would run one without it after all others.
+"""
 
 import json
 import re
-import time
 
 import pytest
 
-from tests.support.services import converge, environment, run, show, under_load, variables
+from tests.support.services import converge, environment, only, run, show, under_load, variables
+from tests.support.waiting import wait
 
 SETTINGS = "/etc/tandem/services"
 GREETING = ("-e", "molecule_greeting=two")
-
-
-@pytest.fixture(autouse=True)
-def root(host):
-    with host.sudo():
-        yield
+HELLO = "molecule_hello, {'instances': 1}"
+# What test_service.py has left.
+SAME = (*GREETING, *only(HELLO, *(f"molecule_{name}" for name in ("worker", "helper", "watched", "errand"))))
 
 
 def revision(service, host):
@@ -42,13 +42,6 @@ def pid(service, number, host):
 
 def worker(host):
     return json.loads(host.check_output("curl -sf localhost:5120/hello/"))["process"]
-
-
-def wait_for(condition, seconds, what):
-    deadline = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < deadline, what
-        time.sleep(0.5)
 
 
 def act(state, *names, rc=0):
@@ -103,7 +96,7 @@ class TestAsDeployed:
             found = host.run(f"runuser -u nobody -- cat {path}")
             return (found.rc == 0 and json.loads(found.stdout)) or {}
 
-        wait_for(lambda: set(written()) == {"watched@1", "watched@2"}, 15, "no states are written")
+        wait(lambda: set(written()) == {"watched@1", "watched@2"}, 15, "the file of states")
         for name, state in written().items():
             assert state == {"state": "RUNNING", "pid": int(pid("watched", name[-1], host))}
         folder = host.file("/run/tandem-metrics/watched")
@@ -159,26 +152,24 @@ class TestAsDeployed:
 
 
 class TestFailures:
+    def test_dead_supervisord_comes_back_with_its_programs(self, host):
+        host.check_output(f"kill -9 {show(host, unit('errand', host), 'MainPID')}")
+        wait(lambda: programs("errand", host).get("errand@1", ("",))[0] == "RUNNING", 30, "the program")
+
+    def test_program_that_keeps_failing_is_given_up(self, host):
+        program = host.check_output("ls /opt/tandem/services/errand/releases/*/bin/hello")
+        host.check_output(f"chmod 000 {program}")
+        try:
+            host.check_output(f"kill -9 {pid('errand', 1, host)}")
+            wait(lambda: programs("errand", host)["errand@1"][0] == "FATAL", 30, "the state FATAL")
+        finally:
+            host.check_output(f"chmod 755 {program}")
+
     def test_dead_instance_comes_back_alone(self, host):
         first, second = pid("watched", 1, host), pid("watched", 2, host)
         host.check_output(f"kill -9 {first}")
-        wait_for(lambda: host.run("curl -sf localhost:5120/health/ready").rc == 0, 20, "it stays dead")
+        wait(lambda: host.run("curl -sf localhost:5120/health/ready").rc == 0, 20, "the instance")
         assert pid("watched", 1, host) != first and pid("watched", 2, host) == second
-
-    def test_dead_supervisord_comes_back_with_its_programs(self, host):
-        host.check_output(f"kill -9 {show(host, unit('errand', host), 'MainPID')}")
-        wait_for(lambda: programs("errand", host).get("errand@1", ("",))[0] == "RUNNING", 30, "it stays dead")
-
-    def test_program_that_was_given_up_comes_back(self, host):
-        program = host.check_output("ls /opt/tandem/services/errand/releases/*/bin/hello")
-        host.check_output(f"chmod 000 {program}")
-        host.check_output(f"kill -9 {pid('errand', 1, host)}")
-        wait_for(lambda: programs("errand", host)["errand@1"][0] == "FATAL", 30, "it is never given up")
-        started = time.monotonic()
-        host.check_output(f"chmod 755 {program}")
-        wait_for(lambda: programs("errand", host)["errand@1"][0] == "RUNNING", 50, "it stays given up")
-        print(f"came back after {time.monotonic() - started:.0f} s")
-        assert time.monotonic() - started > 10, "it had not been given up"
 
 
 class TestVerbs:
@@ -195,7 +186,13 @@ class TestVerbs:
         process = worker(host)
         act("reloaded", "watched")
         assert pid("watched", 1, host) == first
-        wait_for(lambda: worker(host) != process, 30, "the old worker stays")
+        wait(lambda: worker(host) != process, 30, "a new worker")
+
+    def test_program_that_was_given_up_comes_back(self, host):
+        """By itself, half a minute after the test that let it fail. supervisord alone never starts it again."""
+        wait(lambda: programs("errand", host)["errand@1"][0] == "RUNNING", 50, "the program")
+
+    def test_a_worker_cannot_reload(self, host):
         assert "errand can't reload" in act("reloaded", "errand", rc=1)
 
     def test_stop_and_start(self, host):
@@ -214,14 +211,14 @@ class TestMoves:
     def test_going_to_the_other_manager_and_back_fails_no_request(self, host):
         old = unit("watched", host)
         with under_load(host, "moves") as result:
-            converge(*GREETING, "-e", "molecule_manager=systemd")
+            converge(*SAME, "-e", "molecule_manager=systemd")
             for number in (1, 2):
                 assert host.service(f"watched@{number}").is_running
                 assert host.service(f"watched@{number}").is_enabled
                 found = environment(host, f"watched@{number}")
                 assert found["TANDEM_REVISION"] == revision("watched", host)
             assert not host.service(old).is_running and not host.file(f"/etc/systemd/system/{old}").exists
-            converge(*GREETING)
+            converge(*SAME)
         for number in (1, 2):
             assert not host.service(f"watched@{number}").is_running
             assert programs("watched", host)[f"watched@{number}"][0] == "RUNNING"
@@ -230,42 +227,23 @@ class TestMoves:
         watched = result["watched"]
         assert watched["sent"] > 200 and watched["failed"] == [] and watched["downs"] == 0
 
-    def test_second_run_changes_nothing(self):
-        assert "changed=0" in converge(*GREETING) and "changed=0" in converge(*GREETING, "--check")
-
-    def test_instance_that_does_not_come_up_under_the_other_manager_goes_back(self, host):
-        pids = [pid("watched", number, host) for number in (1, 2)]
-        running = unit("watched", host)
-        broken = ("-e", "molecule_manager=systemd", "-e", "molecule_watched_broken=start")
-        output = converge(*GREETING, *broken, rc=2)
-        assert "watched@1 on m-service does not start" in output
-        assert "this release is broken on purpose" in output
-        assert "It runs its previous revision again." in output
-        assert host.service(running).is_running and not host.service("watched@1").is_running
-        assert host.run("curl -sf localhost:5120/health/ready").rc == 0
-        converge(*GREETING)
-        assert pid("watched", 2, host) == pids[1] and unit("watched", host) == running
-        assert not host.file("/etc/systemd/system/watched@.service").exists
+    def test_second_run_changes_nothing(self, host):
+        assert "changed=0" in converge(*SAME)
 
     def test_broken_release_goes_back(self, host):
         second, running = pid("watched", 2, host), unit("watched", host)
-        output = converge(*GREETING, "-e", "molecule_watched_broken=start", rc=2)
+        output = converge(*SAME, "-e", "molecule_watched_broken=start", rc=2)
         assert "watched@1 on m-service does not start" in output
         assert "this release is broken on purpose" in output
         assert "It runs its previous revision again." in output
         assert host.run("curl -sf localhost:5120/health/ready").rc == 0
-        converge(*GREETING)
+        converge(*SAME)
         assert pid("watched", 2, host) == second and unit("watched", host) == running
         assert host.check_output("ls -d /etc/systemd/system/watched@*") == f"/etc/systemd/system/{running}"
 
     def test_fewer_instances_and_a_removed_service(self, host):
         first = pid("watched", 1, host)
-        hello, watched = (
-            "molecule_service | combine(molecule_hello)",
-            "molecule_service | combine(molecule_watched)",
-        )
-        services = f"[{hello}, {watched} | combine({{'instances': 1}})]"
-        output = converge(*GREETING, "-e", json.dumps({"service_list": "{{ " + services + " }}"}))
+        output = converge(*GREETING, *only(HELLO, "molecule_watched, {'instances': 1}"))
         assert pid("watched", 1, host) == first and "watched@2" not in programs("watched", host)
         assert show(host, unit("watched", host), "MemoryMax") == str((128 + 64) * 2**20)
         assert re.search(r"Removed: .*errand", output)

@@ -2,15 +2,7 @@
 
 import json
 
-import pytest
-
 from tests.support.services import converge, under_load
-
-
-@pytest.fixture(autouse=True)
-def root(host):
-    with host.sudo():
-        yield
 
 
 def deploy(name, *, broken="", rc=0, **keys):
