@@ -5,6 +5,8 @@ import os
 import signal
 import subprocess
 import time
+from concurrent.futures import ThreadPoolExecutor
+from functools import cached_property
 from pathlib import Path
 
 import pytest
@@ -12,6 +14,8 @@ import pytest
 PROJECT = Path(__file__).resolve().parents[2]
 INVENTORY = Path(__file__).parent / "inventory"
 NAME = "tandem-test"
+# Verbs after which all hosts still run, and nothing is cut.
+HARMLESS = {"env", "heal", "logs", "run", "ssh", "status", "up"}
 REACHES = "{{ timeout 1 bash -c ': < /dev/tcp/{address}/22' 2>/dev/null && echo {family}; }} &"
 
 
@@ -22,8 +26,10 @@ class SmallLab:
 
     def __init__(self, inventory=INVENTORY):
         self.inventory = inventory
+        self.disturbed = False
 
     def __call__(self, verb, *words, check=True, timeout=240):
+        self.disturbed |= verb not in HARMLESS
         command = [PROJECT / "lab" / "lab", verb, "-i", self.inventory, *words]
         environment = {**os.environ, "TANDEM_LAB_NAME": NAME}
         done = subprocess.run(
@@ -62,31 +68,38 @@ class SmallLab:
         words = [PROJECT / "lab" / "lab", "run", host, *command]
         return subprocess.Popen(words, env=environment, text=True, **options)
 
+    @cached_property
     def env(self):
         """What `lab env` says."""
         return json.loads(self("env").stdout)
 
     def reaches(self, one, other):
         """Return whether one host reaches another: `4`, `6` for the address families that work."""
-        host = self.env()["hosts"][other]
+        host = self.env["hosts"][other]
         tries = {"4": host["address"], "6": host["address6"]}
         script = " ".join(REACHES.format(address=a, family=family) for family, a in tries.items())
         return "".join(sorted(self.run(one, f"{script} wait").split()))
 
+    def reached(self, *pairs):
+        """Return what `reaches` says of the pairs, such as `north1 south1`, as a set. All are tried at once."""
+        with ThreadPoolExecutor(len(pairs)) as pool:
+            return set(pool.map(lambda pair: self.reaches(*(f"t-{name}" for name in pair.split())), pairs))
+
 
 @pytest.fixture(scope="session")
-def booted():
-    """The lab, from nothing, and taken away again."""
+def small():
+    """The lab, which begins with nothing, and is taken away again."""
     lab = SmallLab()
     lab("clean")
-    lab("up")
     yield lab
     lab("clean")
 
 
 @pytest.fixture
-def lab(booted):
+def lab(small):
     """The lab with all hosts up and nothing cut."""
-    booted("up")
-    booted("heal")
-    return booted
+    if small.disturbed:
+        small("up")
+        small("heal")
+        small.disturbed = False
+    return small

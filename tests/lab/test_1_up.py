@@ -7,21 +7,26 @@ import time
 import pytest
 
 
-def test_all_hosts_answer_within_the_promise(booted):
-    booted("clean")
-    started = time.monotonic()
-    said = booted("up").stderr
-    assert time.monotonic() - started < 15, said
-    assert "5 hosts answer SSH (5 booted)" in said
+def assert_whole(lab):
+    for host in lab.env["hosts"]:
+        assert lab.run(host, "systemctl is-system-running --wait") == "running"
 
 
 @pytest.mark.parametrize(("seconds", "printed"), [(1, ""), (0, "booting")])
-def test_up_continues_after_an_interruption(booted, seconds, printed):
-    booted("clean")
-    assert booted.interrupt("up", seconds, printed) != 0
-    assert "5 hosts answer SSH" in booted("up").stderr
-    for host in booted.env()["hosts"]:
-        assert booted.run(host, "systemctl is-system-running --wait") == "running"
+def test_up_continues_after_an_interruption(small, seconds, printed):
+    small("clean")
+    assert small.interrupt("up", seconds, printed) != 0
+    assert "5 hosts answer SSH" in small("up").stderr
+    assert_whole(small)
+
+
+def test_all_hosts_answer_within_the_promise(small):
+    small("clean")
+    started = time.monotonic()
+    said = small("up").stderr
+    assert time.monotonic() - started < 15, said
+    assert "5 hosts answer SSH (5 booted)" in said
+    assert_whole(small)
 
 
 def test_second_up_changes_nothing(lab):
@@ -30,17 +35,12 @@ def test_second_up_changes_nothing(lab):
     assert lab.run("t-north1", "cat /proc/sys/kernel/random/boot_id; uptime -s") == before
 
 
-def test_hosts_come_up_whole(lab):
-    for host in lab.env()["hosts"]:
-        assert lab.run(host, "systemctl is-system-running --wait") == "running"
-
-
 def test_ssh_as_unprivileged_user_with_sudo(lab):
     assert lab("ssh", "t-south1", "whoami; sudo whoami").stdout.split() == ["ansible", "root"]
 
 
 def test_env_leads_to_the_hosts(lab):
-    env = lab.env()
+    env = lab.env
     ssh = env["ssh"]
     target = f"{ssh['user']}@{env['hosts']['t-third1']['address']}"
     done = subprocess.run(
@@ -55,8 +55,7 @@ def test_env_leads_to_the_hosts(lab):
 
 
 def test_everyone_reaches_everyone(lab):
-    for one, other in (("t-north1", "t-south1"), ("t-north1", "t-north2"), ("t-world", "t-third1")):
-        assert lab.reaches(one, other) == "46"
+    assert lab.reached("north1 south1", "north1 north2", "world third1") == {"46"}
 
 
 def test_names(lab):

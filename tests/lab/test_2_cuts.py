@@ -56,11 +56,8 @@ def managed(lab, host):
 
 def test_cut_site_from_other_sites(lab):
     lab("cut", "north")
-    assert lab.reaches("t-north1", "t-south1") == lab.reaches("t-south1", "t-north1") == ""
-    assert lab.reaches("t-third1", "t-north1") == ""
-    assert lab.reaches("t-south1", "t-third1") == "46"
-    assert lab.reaches("t-north1", "t-north2") == "46"
-    assert lab.reaches("t-world", "t-north1") == lab.reaches("t-world", "t-south1") == "46"
+    assert lab.reached("north1 south1", "south1 north1", "third1 north1") == {""}
+    assert lab.reached("south1 third1", "north1 north2", "world north1", "world south1") == {"46"}
     assert managed(lab, "t-north1")
     lab("heal")
     assert lab.reaches("t-north1", "t-south1") == "46"
@@ -68,33 +65,28 @@ def test_cut_site_from_other_sites(lab):
 
 def test_blackout_cuts_users_too(lab):
     lab("blackout", "north")
-    assert lab.reaches("t-world", "t-north1") == lab.reaches("t-north1", "t-south1") == ""
-    assert lab.reaches("t-north1", "t-north2") == lab.reaches("t-world", "t-south1") == "46"
+    assert lab.reached("world north1", "north1 south1") == {""}
+    assert lab.reached("north1 north2", "world south1") == {"46"}
     assert managed(lab, "t-north1")
 
 
-def test_cut_link_cuts_one_link(lab):
+def test_cut_link_cuts_one_link_with_its_open_connections(lab, conversation):
     lab("cut-link", "north", "south")
-    assert lab.reaches("t-north1", "t-south1") == lab.reaches("t-south1", "t-north1") == ""
-    assert lab.reaches("t-north1", "t-third1") == lab.reaches("t-south1", "t-third1") == "46"
+    assert conversation() == "silence"
+    assert lab.reached("north1 south1", "south1 north1") == {""}
+    assert lab.reached("north1 third1", "south1 third1") == {"46"}
     assert "cut-link north south" in lab("status").stdout
 
 
 def test_isolated_host_is_alone_also_inside_its_site(lab):
     lab("isolate", "t-north1")
-    assert lab.reaches("t-north2", "t-north1") == lab.reaches("t-north1", "t-north2") == ""
-    assert lab.reaches("t-north1", "t-south1") == lab.reaches("t-world", "t-north1") == ""
+    assert lab.reached("north2 north1", "north1 north2", "north1 south1", "world north1") == {""}
     assert managed(lab, "t-north1")
     lab("kill", "t-north1")
     lab("boot", "t-north1")
     assert lab.reaches("t-north2", "t-north1") == "", "a reboot does not heal"
     lab("heal")
     assert lab.reaches("t-north2", "t-north1") == "46"
-
-
-def test_open_connections_die_with_the_cut(lab, conversation):
-    lab("cut-link", "north", "south")
-    assert conversation() == "silence"
 
 
 def test_a_killed_host_says_no_goodbye(lab, conversation):

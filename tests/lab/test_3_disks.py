@@ -45,6 +45,11 @@ def test_saved_disks_come_back(lab):
     lab("load", "one")
     assert lab.run("t-north1", "cat /root/mark") == "saved"
     assert "snapshots: one" in lab("status").stdout
+    lab("clean", "--disks")
+    assert not list(Path(f"/var/lib/{lab.name}").glob("hosts/*/disk.img"))
+    assert not Path(f"/run/netns/{lab.name}").exists()
+    lab("load", "one")
+    assert lab.run("t-north1", "cat /root/mark") == "saved", "snapshots outlive the disks"
 
 
 def test_a_host_that_cannot_start_says_why(lab):

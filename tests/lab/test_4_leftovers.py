@@ -53,12 +53,6 @@ def die(name):
         time.sleep(0.1)
 
 
-def test_reset_boots_a_host_of_a_lab_that_is_down(lab):
-    lab("down")
-    lab("reset", "t-north1")
-    assert lab.run("t-north1", "hostname") == "t-north1"
-
-
 def test_up_clears_what_a_dead_lab_left(lab):
     lab.run("t-north1", "echo kept > /root/kept; sync")
     die(lab.name)
@@ -101,7 +95,7 @@ def test_down_leaves_nothing_but_disks(lab):
     lab("down")
     assert not {kind: found for kind, found in left(lab.name).items() if found}
     assert Path(f"/var/lib/{lab.name}/hosts/t-north1/disk.img").exists()
-    lab("up")
+    lab("reset", "t-north1")  # It also boots a host of a lab that is down.
     assert lab.run("t-north1", "hostname") == "t-north1"
     lab("clean")
     assert not Path(f"/var/lib/{lab.name}").exists()

@@ -15,8 +15,7 @@ LISTENING = "ss -Hltun | awk '{print $1, $5}' | sort"
 def with_packages(lab):
     """A host whose disk has the platform's packages; the first time, the image is built."""
     lab("reset", "--packages", "t-north2", timeout=1200)
-    yield "t-north2"
-    lab("reset", "t-north2")
+    return "t-north2"
 
 
 def test_platform_packages_start_nothing(lab, with_packages):
