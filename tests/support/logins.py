@@ -10,12 +10,12 @@ from tests.support import log_store
 from tests.support.hosts import APP_HOSTS, EDGES
 from tests.support.instances import processes
 
-INSTANCE = "products-events@1"
-"""It uses Postgres, Valkey and RabbitMQ."""
+INSTANCE = "welcome@1"
+"""Of examples/events, with `valkey: true`: it may use Postgres, Valkey and RabbitMQ."""
 SECRETS = {
-    "postgres": "postgres/products",
-    "valkey": "services/products/valkey_password",
-    "rabbitmq": "services/products/broker_password_1",
+    "postgres": "postgres/welcome",
+    "valkey": "services/welcome/valkey_password",
+    "rabbitmq": "services/welcome/broker_password_1",
 }
 BUNDLE, CA = "/etc/tandem/tls/haproxy/bundle.pem", "/etc/tandem/tls/ca.pem"
 BALANCER_PORT = 7443
@@ -23,11 +23,11 @@ CURL_REFUSED = (35, 55, 56)
 """Exit codes of curl for a TLS alert, which arrives during or after the handshake."""
 # With the variables and libraries of a process. Every error but a refused password ends it.
 PROGRAM = r"""
-import json, ssl, sys
+import json, socket, ssl, sys
 passwords = json.load(sys.stdin)
 env = dict(item.split("=", 1) for item in open(f"/proc/{sys.argv[1]}/environ").read().split("\0") if item)
 sys.path.insert(0, env["PYTHONPATH"])
-import pika, psycopg2, valkey
+import pika, psycopg2
 
 def postgres(password):
     try:
@@ -38,14 +38,13 @@ def postgres(password):
     return True
 
 def cache(password):
-    client = valkey.Valkey(
-        env["VALKEY_HOST"], int(env["VALKEY_PORT"]), username=env["VALKEY_USER"], password=password,
-        ssl=True, ssl_ca_certs=env["VALKEY_CA"],
-    )
-    try:
-        return client.ping()
-    except valkey.AuthenticationError:
-        return False
+    host, context = env["VALKEY_HOST"], ssl.create_default_context(cafile=env["VALKEY_CA"])
+    opened = socket.create_connection((host, int(env["VALKEY_PORT"])), timeout=10)
+    with context.wrap_socket(opened, server_hostname=host) as connection:
+        connection.sendall(f"AUTH {env['VALKEY_USER']} {password}\r\n".encode())
+        answer = connection.recv(1000)
+    assert answer.startswith((b"+OK", b"-WRONGPASS")), answer
+    return answer.startswith(b"+OK")
 
 def broker(password):
     host, port = env["BROKER_HOSTS"].split(",")[0].split(":")

@@ -5,7 +5,7 @@ import shlex
 
 import pytest
 
-from tests.e2e.test_7_documented_commands import REFUSED, arguments
+from tests.support.documented_commands import REFUSED, arguments
 from tests.support.playbook import ROOT
 
 RELEASED = ROOT / "tests/unit/promises/released"

@@ -1,18 +1,31 @@
-"""What the edges keep, and that nothing private is ever among it."""
+"""What the edges keep, also without any service, and that nothing private is ever among it."""
 
 import itertools
+import time
 import uuid
 from dataclasses import dataclass
 
 import pytest
 
-from tests.support.hosts import EDGES
-from tests.support.playbook import playbook
+from tests.support.hosts import APP_HOSTS, EDGES
+from tests.support.playbook import play
 from tests.support.shop import PASSWORD, Browser, logged_in
+from tests.support.waiting import wait
+
+pytestmark = [pytest.mark.lab("shop", keeps=True), pytest.mark.independent]
 
 PUBLIC = ["/products/?size=3", "/products/1", "/en/shop/", "/ru/shop/?q=coffee", "/en/shop/1"]
 PRIVATE = ["/users/me", "/cart", "/orders", "/api/home", "/en/cart", "/ru/account/orders", "/en/checkout"]
 METHODS = ["GET", "HEAD", "POST", "PUT", "DELETE", "OPTIONS"]
+CATALOG = ["/en/shop/", "/ru/shop/", "/en/shop/1", "/products/?size=5", "/products/1"]
+QUICK_SECONDS = 1.0
+# As if the hosts had lost their power. An edge on the same host goes on, and needs no port for its load balancer; so
+# the ports of the instances are closed too.
+UNPLUG = """table inet unplugged {
+  chain input { type filter hook input priority 0; tcp dport { 5000-5069, 7443 } drop; }
+}"""
+# Two failed health checks take 5 s. Cached pages are stale after 2 s.
+NOTICED_SECONDS = 6
 
 
 @pytest.fixture(params=EDGES)
@@ -91,11 +104,48 @@ def test_public_pages_are_the_same_bytes_for_everybody(browser, edge):
     assert "set-cookie" not in known.headers
 
 
-def test_purge_by_playbook(browser, edge):
-    shop = browser(edge)
+@pytest.fixture
+def shops(lab, browser):
+    """A visitor at each edge."""
+    return [browser(lab.env()["hosts"][edge]["address"]) for edge in EDGES]
+
+
+def test_a_purge_reaches_all_edges(shops):
     path = f"/products/?size=2&run={uuid.uuid4().hex}"
-    shop.ask("GET", path)
-    assert shop.ask("GET", path).headers["x-cache"] in ("HIT", "STALE", "UPDATING")
-    run = playbook("playbooks/cache_purge.yml", "-e", "path=/products/")
-    assert run.rc == 0, run.output[-3000:]
-    assert shop.ask("GET", path).headers["x-cache"] == "MISS"
+    for shop in shops:
+        shop.ask("GET", path)
+        assert shop.ask("GET", path).headers["x-cache"] in ("HIT", "STALE", "UPDATING")
+    play("playbooks/cache_purge.yml", "-e", "path=/products/")
+    assert {shop.ask("GET", path).headers["x-cache"] for shop in shops} == {"MISS"}
+
+
+@pytest.fixture
+def unplugged(lab, shops):
+    """The edges have the catalog, and packets to all services are dropped."""
+    for shop, page in itertools.product(shops, CATALOG):
+        assert shop.ask("GET", page).status == 200
+    for host in APP_HOSTS:
+        lab.run(host, ["nft", "-f", "-"], input=UNPLUG, check=True)
+    # A request that waited for this would be the first one to meet the fault.
+    time.sleep(NOTICED_SECONDS)
+    yield
+    for host in APP_HOSTS:
+        lab.run(host, ["nft", "delete", "table", "inet", "unplugged"], check=True)
+    wait(lambda: all(shop.ask("GET", "/users/me").status == 401 for shop in shops), 60, "the services")
+
+
+def test_the_catalog_is_readable_without_services(shops, unplugged):
+    slow = {}
+    for shop in shops:
+        for page in CATALOG * 3:
+            started = time.monotonic()
+            answer = shop.ask("GET", page)
+            took = time.monotonic() - started
+            assert answer.status == 200, (shop.edge, page, answer)
+            assert answer.headers["x-cache"] in ("STALE", "UPDATING", "HIT"), answer.headers
+            if took > QUICK_SECONDS:
+                slow[shop.edge, page] = took
+        refused = shop.ask("POST", "/users/login", {"email": "a@example.org", "password": "x" * 12})
+        assert refused.status == 503, refused
+        assert "retry-after" in refused.headers
+    assert not slow, slow

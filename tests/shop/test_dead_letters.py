@@ -1,18 +1,15 @@
 """A message that nobody can handle stays where an operator finds it, and blocks no other."""
 
-import json
-import subprocess
-import sys
-import time
-
 import pytest
 
+from tests.support.cli import document
 from tests.support.cluster import primary, psql
 from tests.support.hosts import APP_HOSTS, site
 from tests.support.orderstate import queued
-from tests.support.playbook import INVENTORY, ROOT, playbook
+from tests.support.playbook import playbook
+from tests.support.waiting import wait
 
-pytestmark = pytest.mark.full
+pytestmark = [pytest.mark.lab("shop", keeps=True), pytest.mark.independent]
 
 DEAD = "audit:user.login_failed:dead"
 # As if a release had gone wrong: it leaves through the outbox like any event.
@@ -28,15 +25,11 @@ def act(verb, *options, service="audit", limit=()):
 
 
 def letters(*words):
-    command = [sys.executable, "-m", "tandem_cli", "dead-letters", *words, "--json", f"-i{INVENTORY}"]
-    return json.loads(subprocess.check_output(command, cwd=ROOT))["dead_letters"]
+    return document("dead-letters", *words)["dead_letters"]
 
 
 def wait_for(lab, count, queue=DEAD):
-    end = time.monotonic() + 30
-    while (found := queued(lab)[queue]) != count:
-        assert time.monotonic() < end, f"{found} messages in {queue}, not {count}"
-        time.sleep(1)
+    wait(lambda: queued(lab)[queue] == count, 30, f"{count} messages in {queue}")
 
 
 def test_dead_letters_are_shown_sent_again_and_dropped(lab):

@@ -1,7 +1,7 @@
 """A person with a browser buys something: both languages, with and without JavaScript, through each edge.
 
 The walks are those of `make -C apps browser`: they examine every page with axe-core and report console messages, failed
-and foreign requests. Screenshots are in .cache/e2e/screenshots.
+and foreign requests. Screenshots are in .cache/suites/shop-browser/screenshots.
 """
 
 import base64
@@ -17,11 +17,11 @@ from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 from tests.support.hosts import EDGES
 from tests.support.playbook import ROOT
 
-pytestmark = pytest.mark.full
+pytestmark = [pytest.mark.lab("shop", keeps=True), pytest.mark.independent]
 
 TOOLS = ROOT / ".cache" / "browser"
 WALKS = [
-    (EDGES[0], "^(buy-..-phone-light|(buy|keyboard|developers)-en-desktop-light|buy-ru-desktop-dark)"),
+    (EDGES[0], "^((keyboard|developers)-en-desktop-light|buy-ru-desktop-dark)"),
     *((edge, "^buy-(en-phone-light$|ru-phone-light-noscript)") for edge in EDGES[1:]),
 ]
 

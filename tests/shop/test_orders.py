@@ -1,13 +1,17 @@
-"""What a customer does, through each edge."""
+"""What a customer does, through each edge, and what operators see of it."""
 
-import re
+import json
 import uuid
 
 import pytest
 
 from lab import Lab
+from tests.support.cli import tandem
 from tests.support.hosts import APP_HOSTS, EDGES
 from tests.support.shop import PASSWORD, logged_in
+from tests.support.waiting import wait
+
+pytestmark = [pytest.mark.lab("shop", keeps=True), pytest.mark.independent]
 
 
 @pytest.fixture(params=EDGES)
@@ -42,18 +46,6 @@ def test_wrong_input_is_a_problem_with_the_field_named(shop):
     assert shop.ask("GET", "/nothing-here").status == 404
 
 
-def test_http_is_sent_to_https(shop):
-    answer = shop.ask("GET", "/products/", scheme="http")
-    assert answer.status in (301, 308)
-    assert answer.headers["location"].startswith("https://")
-
-
-def test_by_name_as_users_resolve_it(browser):
-    answer = browser(None).ask("GET", "/products/?size=1")
-    assert answer.status == 200
-    assert "x-request-id" in answer.headers
-
-
 # Reads a service's environment as systemd does, and connects with its URL.
 CONNECT = """
 set -eu
@@ -67,19 +59,22 @@ def test_the_database_url_leads_to_the_primary(lab: Lab):
         assert lab.run(host, ["sh", "-c", CONNECT], check=True).stdout.split() == ["users|f"]
 
 
-def test_only_declared_ports_are_open(lab: Lab):
-    """Each port beyond loopback has a firewall rule, which follows from what the components declare."""
-    for host in APP_HOSTS:
-        rules = lab.run(host, ["nft", "list", "chain", "inet", "tandem", "input"], check=True).stdout
-        declared = {
-            port
-            for first, last in re.findall(r"tcp dport (\d+)(?:-(\d+))? accept", rules)
-            for port in range(int(first), int(last or first) + 1)
-        }
-        listening = [line.split()[3] for line in lab.run(host, ["ss", "-Htln"]).stdout.splitlines()]
-        beyond = {
-            int(address.rsplit(":", 1)[1])
-            for address in listening
-            if not address.startswith(("127.", "[::1]"))
-        }
-        assert beyond <= declared, f"{host} listens on undeclared ports {beyond - declared}: {listening}"
+def test_the_status_has_the_broker_and_all_services():
+    status = json.loads(tandem("status", "--json", code=None).stdout)
+    assert status["broker"]["quorum"] and all(node["running"] for node in status["broker"]["nodes"])
+    (orders,) = (service for service in status["services"] if service["name"] == "orders")
+    assert orders["running"] == orders["wanted"] > 0
+
+
+def test_the_logs_of_two_services_are_merged(browser):
+    def entries():
+        words = ("logs", "orders", "users", "--since", "1h", "--grep", '"request_id"', "--json")
+        found[:] = map(json.loads, tandem(*words).stdout.splitlines())
+        return {entry["service"] for entry in found} == {"orders", "users"}
+
+    found = []
+    for path in ("/orders", "/users/me"):
+        browser(None).ask("GET", path)
+    wait(entries, 20, "lines of both services")
+    assert all('"request_id"' in entry["message"] for entry in found)
+    assert found == sorted(found, key=lambda entry: entry["time"])

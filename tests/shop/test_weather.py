@@ -1,7 +1,6 @@
 """The weather application through HAProxy's ingress on both edges, with a stand-in for OpenWeatherMap."""
 
 import json
-import time
 import uuid
 
 import pytest
@@ -10,13 +9,14 @@ from lab.outside import WEATHER_PORT
 from tests.support.cluster import primary, psql
 from tests.support.orderstate import outside
 from tests.support.shop import PASSWORD, Answer, visitor
+from tests.support.waiting import wait
 
 FORM = "application/x-www-form-urlencoded"
 CALLERS = 25  # on each edge
 # Makes the cached answers older than FRESH_SECONDS, and lets the next request be sent.
 AGE = "update reports set received_at = received_at - interval '11 minutes', reserved_until = now()"
 
-pytestmark = pytest.mark.full
+pytestmark = [pytest.mark.lab("shop", keeps=True), pytest.mark.independent]
 
 
 @pytest.fixture(scope="module")
@@ -105,10 +105,9 @@ def test_a_stale_answer_while_the_api_is_down(lab, users, behave):
         unknown = client.ask("GET", f"/weather/{new_city()}")
         assert (unknown.status, "retry-after" in unknown.headers) == (503, True), unknown
     behave("normal")
-    end = time.monotonic() + 60  # RETRY_SECONDS is 10
-    while not weather_is(answer := users[0][0].ask("GET", f"/weather/{city}"), stale=False):
-        assert time.monotonic() < end, answer
-        time.sleep(2)
+    client, _ = users[0]
+    # RETRY_SECONDS is 10.
+    wait(lambda: weather_is(client.ask("GET", f"/weather/{city}"), stale=False), 60, "a fresh answer")
 
 
 def test_simultaneous_requests_cause_one_external_request(lab, users, behave):

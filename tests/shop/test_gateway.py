@@ -6,10 +6,14 @@ import time
 import pytest
 from cryptography.hazmat.primitives.asymmetric import ec
 
+from tests.support.cli import document
 from tests.support.hosts import APP_HOSTS, EDGES
 from tests.support.secrets import secret
 from tests.support.shop import logged_in
 from tests.support.tokens import Key
+from tests.support.waiting import wait
+
+pytestmark = [pytest.mark.lab("shop", keeps=True), pytest.mark.independent]
 
 QUOTA = 20  # of partner-a, in ten seconds on each edge (inventories/lab)
 REFUSALS = 10
@@ -30,12 +34,12 @@ def api_key(client):
     return secret(f"gateway/clients/{client}")
 
 
-def asked_services(lab, request_id):
-    """Whether any service has logged a request. Only entries of services have a namespace, those of edges have none."""
+def logged_by_services(lab, since):
+    """What services have logged. Only their entries have a namespace, those of edges have none."""
     fields = "--output-fields=MESSAGE,_NAMESPACE"
-    journal = ["journalctl", "--namespace=*", "-o", "json", fields, "--since", "-2min"]
+    journal = ["journalctl", "--namespace=*", "-o", "json", fields, f"--since=@{since:.0f}"]
     entries = [entry for host in APP_HOSTS for entry in lab.run(host, journal).stdout.splitlines()]
-    return any(request_id in entry and '"_NAMESPACE"' in entry for entry in entries)
+    return "\n".join(entry for entry in entries if '"_NAMESPACE"' in entry)
 
 
 def test_bad_tokens_stop_at_the_edge(lab, browser, edge, shops_key):
@@ -49,18 +53,26 @@ def test_bad_tokens_stop_at_the_edge(lab, browser, edge, shops_key):
         "unsigned": ".".join([shops_key.header(alg="none"), good.split(".")[1], ""]),
         "changed": good[:-4] + ("AAAA" if good[-4:] != "AAAA" else "BBBB"),
     }
-    shop = browser(edge)
+    shop, began, refused = browser(edge), time.time() - 1, {}
     for why, token in bad.items():
         answer = shop.ask("GET", "/orders", Authorization=f"Bearer {token}")
         assert answer.status == 401, (why, answer)
         assert "invalid_token" in answer.headers["www-authenticate"], why
-        assert not asked_services(lab, answer.headers["x-request-id"]), why
+        refused[why] = answer.headers["x-request-id"]
     logged_in(shop)
     answer = shop.ask("GET", "/orders")
     assert answer.status == 200, answer
-    end = time.monotonic() + 10  # journald may be late
-    while not asked_services(lab, answer.headers["x-request-id"]):
-        assert time.monotonic() < end, "the log must show what reached a service"
+    accepted = answer.headers["x-request-id"]
+    wait(lambda: accepted in logged_by_services(lab, began), 10, "the accepted request in a service's log")
+    logged = logged_by_services(lab, began)
+    assert [why for why, request_id in refused.items() if request_id in logged] == []
+
+
+def test_clients_and_keys_are_listed():
+    clients = document("api-clients")["api_clients"]
+    assert {client["name"]: client["requests"] for client in clients}["partner-a"] == QUOTA
+    secrets = document("secrets", "list", "users")["secrets"]
+    assert {one["name"]: one["state"] for one in secrets}["jwt_key"] == "set"
 
 
 def test_browsers_see_refusals_as_pages(browser, edge):
