@@ -22,10 +22,14 @@ def run(tmp_path_factory):
     (folder / "ansible.cfg").write_text(
         "[defaults]\ncollections_path = collections\ncollections_scan_sys_path = false\n"
     )
+    # `tandem new` tries to log in to the hosts.
+    (folder / "bin").mkdir()
+    (folder / "bin/ssh").write_text("#!/bin/sh\nexit 255\n")
+    (folder / "bin/ssh").chmod(0o755)
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     environment |= {
         "ANSIBLE_CONFIG": str(folder / "ansible.cfg"),
-        "PATH": f"{ROOT}/.venv/bin:{os.environ['PATH']}",
+        "PATH": f"{folder}/bin:{ROOT}/.venv/bin:{os.environ['PATH']}",
     }
 
     def call(*command):
@@ -44,7 +48,7 @@ def test_the_archive_deploys_an_inventory_elsewhere(run):
     """Validation derives everything from the inventory; the syntax check loads all playbooks and roles."""
     call, archive = run
     call("ansible-galaxy", "collection", "install", "-p", "collections", archive)
-    addresses = "127.0.0.11 127.0.0.12 127.0.0.13"  # `tandem new` tries to log in
+    addresses = "127.0.0.11 127.0.0.12 127.0.0.13"
     options = ("--name", "shop.example.org", "--hosts", addresses, "--app", "", "--observability")
     call("tandem", "new", "shop", *options)
     playbooks = [f"tandem.platform.{path.stem}" for path in sorted((ROOT / "playbooks").glob("*.yml"))]

@@ -20,14 +20,13 @@ print(len(boards.load([])))
 """
 
 
-@pytest.fixture(params=["wheel", "git"])
-def user(request, tmp_path_factory):
+@pytest.fixture
+def user(tmp_path_factory):
+    """A computer with an installation from the wheel, whose SSH reaches no host."""
     folder = tmp_path_factory.mktemp("u")
     with Controller(folder / "ann") as user:
-        if request.param == "wheel":
-            user.install_wheel(folder / "dist")
-        else:
-            user.install(clone(folder / "tandem"))
+        (user.home / ".ssh/config").write_text("ProxyCommand false\n")
+        user.install_wheel(folder / "dist")
         yield user
 
 
@@ -54,7 +53,7 @@ def test_an_example_is_ready_to_deploy(user):
     assert size(user) <= MOST_BYTES
     assert "tandem-platform[console]" in user.tandem("console", check=False).shown
     assert user.tandem("--version").shown.startswith(f"tandem {collection_version()}\n")
-    answers = ("--name", "shop.example.org", "--hosts", "127.0.0.11")  # `tandem new` tries to log in
+    answers = ("--name", "shop.example.org", "--hosts", "127.0.0.11")
     assert "The inventory is valid" in user.tandem("new", "shop", "--example", "flask", *answers).shown
     user.folder = user.home / "shop"
     assert "notes:app" in user.tandem("config", "catalog").shown

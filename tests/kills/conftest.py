@@ -1,9 +1,5 @@
 """Each round has new hosts and a seed of its own."""
 
-import pytest
-
-from lab import Lab
-
 
 def pytest_addoption(parser):
     parser.addoption("--seed", type=int, default=1, help="the seed of the first round")
@@ -13,10 +9,3 @@ def pytest_addoption(parser):
 def pytest_generate_tests(metafunc):
     first, count = (metafunc.config.getoption(name) for name in ("--seed", "--seeds"))
     metafunc.parametrize("seed", range(first, first + count))
-
-
-@pytest.fixture(scope="session")
-def lab():
-    lab = Lab()
-    lab.up()
-    return lab

@@ -1,7 +1,11 @@
-"""Commands are killed at random tasks. They complete when they run again, and no acknowledged write is lost."""
+"""Commands are killed at random tasks. They complete when they run again, and no acknowledged write is lost.
+
+A round with an odd seed stays on one host. One with an even seed also grows to three, and takes twice as long.
+"""
 
 import random
-import time
+
+import pytest
 
 from tests.support import notes_platform
 from tests.support.hosts import of
@@ -9,8 +13,11 @@ from tests.support.interruption import kill_at_task
 from tests.support.notes_load import NotesLoad
 from tests.support.notes_platform import NAME
 
+pytestmark = pytest.mark.lab("bare")
+
 HOSTS = of("edge", "app", "data", "witness")
 KILLS = 2
+KEYS = ("ca/ca.key", "pgbackrest/cipher_pass")
 
 
 def survive(user, chance, log, tasks, *words):
@@ -30,25 +37,29 @@ def survive(user, chance, log, tasks, *words):
 
 
 def test_killed_commands_complete(lab, logs, tmp_path_factory, seed):
-    chance, log = random.Random(seed), logs / f"{seed}.log"
+    chance, log, grows = random.Random(seed), logs / f"{seed}.log", seed % 2 == 0
     with notes_platform.created(lab, tmp_path_factory.mktemp("k"), HOSTS) as user:
         survive(user, chance, log, 200, "deploy")
         with NotesLoad(lab, NAME, user.hosts[:1], pause=0.5) as load:
             notes_platform.change(user, lambda services: services["notes"].update(environment={"RELEASE": 2}))
             survive(user, chance, log, 70, "deploy")
-            survive(user, chance, log, 200, "grow", f"--hosts={' '.join(user.hosts[1:])}")
+            if grows:
+                survive(user, chance, log, 200, "grow", f"--hosts={' '.join(user.hosts[1:])}")
+            load.wait_for(2)
+        assert load.lost_or_doubled() == []
+        edges = user.hosts[: 2 if grows else 1]
         moment = notes_platform.moment(lab, HOSTS[0])
-        stored = notes_platform.notes(lab, user.hosts[1])
-        assert len(load.failed) < len(load.notes) and load.lost(stored) == []
+        stored, before = notes_platform.notes(lab, edges[-1]), user.secrets()
 
-        with NotesLoad(lab, NAME, user.hosts[:2], pause=0.5) as load:
+        with NotesLoad(lab, NAME, edges, pause=0.5) as load:
             survive(user, chance, log, 400, "secrets", "rotate", "--all")
-        assert (
-            len(load.failed) < len(load.notes) and load.lost(notes_platform.notes(lab, user.hosts[1])) == []
-        )
+            load.wait_for(2)
+        assert load.lost_or_doubled() == []
+        after = user.secrets()
+        assert [name for name in KEYS if after[name] == before[name]] == []
+        assert [name for name in after if name.endswith((".next", ".previous"))] == []
 
         # The backups from before the rotation open.
-        time.sleep(2)
         survive(user, chance, log, 50, "restore", f"--to={moment}", "--yes")
-        assert notes_platform.notes(lab, user.hosts[1]) == stored
+        assert notes_platform.notes(lab, edges[-1]) == stored
         assert not user.tandem("deploy").hosts_changed

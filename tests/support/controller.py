@@ -139,14 +139,14 @@ class Controller:
         (wheel,) = folder.glob("*.whl")
         self.run(str(ROOT / ".venv/bin/uv"), "tool", "install", "--python=/usr/bin/python3", str(wheel))
 
+    def use_checkout(self) -> None:
+        """Use the command of this checkout, for tests that are not about the installation."""
+        self._command.parent.mkdir(parents=True)
+        self._command.symlink_to(ROOT / ".venv/bin/tandem")
+
     def program(self, name: str) -> str:
         """Return the path of a program of the installation that is not on the PATH, such as ansible-playbook."""
         return str(self._command.resolve().with_name(name))
-
-    def create_platform(self, source: Path, name: str, address: str, user: str) -> str:
-        """Write a platform on one host with the README's commands; return those that deploy it, for `follow`."""
-        _, commands, _ = first_steps(source)
-        return self.answer_new(commands, name, address, f"--user {user}")[1]
 
     def answer_new(self, commands: str, name: str, address: str, options: str) -> tuple[str, str]:
         """Run `tandem new` of a code block with further options; return what it showed, and the block from `cd` on."""
@@ -226,14 +226,13 @@ class Controller:
 
 @contextmanager
 def first_platform(lab: Lab, folder: Path, *further: str) -> Iterator[Controller]:
-    """Return a computer with an inventory for a bare host, without services. It logs in to `further`, too."""
-    lab.reset(EDGES[0])
+    """Return a computer with an inventory for a new host, without services. It logs in to `further`, too."""
+    lab.reset(EDGES[0], with_packages=True)
     ssh, address = lab.env()["ssh"], lab.env()["hosts"][EDGES[0]]["address"]
     with Controller(folder / "ann") as user:
-        user.install(clone(folder / "tandem"))
+        user.use_checkout()
         user.add_key(ssh["key"], ssh["user"], [address, *further])
         options = ["--hosts", address, "--user", ssh["user"], "--operators", "", "--no-observability"]
         user.tandem("new", "shop", "--name", "shop.example.org", "--app", "", *options)
         user.folder = user.home / "shop"
         yield user
-    lab.reset(EDGES[0])

@@ -1,6 +1,5 @@
 """Add the project `gallery` of projects.py to a user's platform, and ask it what its habits have become."""
 
-import time
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -11,6 +10,7 @@ from lab import Lab
 from tests.support import projects
 from tests.support.controller import Controller
 from tests.support.shop import Browser
+from tests.support.waiting import wait
 
 NAME = "gallery.example.org"
 CATALOG = "inventory/group_vars/all/services.yml"
@@ -24,11 +24,11 @@ def change(folder: Path, edit: Callable[[dict[str, Any]], object]) -> None:
     (folder / CATALOG).write_text(yaml.safe_dump(catalog, sort_keys=False))
 
 
-def add(user: Controller, folder: Path, **options: Any) -> None:
-    """Write the project, and its entry into the inventory in a folder."""
-    project = projects.gallery(user.home / "gallery", **options)
-    user.tandem("new", str(folder), "--app", str(project), "--hostname", NAME)
-    change(folder, lambda services: projects.complete_gallery(services["gallery"], folder))
+def add(user: Controller) -> None:
+    """Write the project, and its entry into the user's inventory."""
+    project = projects.gallery(user.home / "gallery")
+    user.tandem("new", ".", "--app", str(project), "--hostname", NAME)
+    change(user.folder, lambda services: projects.complete_gallery(services["gallery"], user.folder))
 
 
 def browser(lab: Lab, user: Controller, name: str = NAME) -> Browser:
@@ -67,8 +67,5 @@ def check_uploads(client: Browser) -> None:
         assert (answer.text, answer.headers["content-type"]) == (page, kind)
         assert answer.headers["content-security-policy"].startswith("sandbox;")
         assert answer.headers["x-content-type-options"] == "nosniff"
-    deadline = time.monotonic() + 30
-    while (counted := client.ask("GET", "/media/a.svg.txt")).status == 404 and time.monotonic() < deadline:
-        time.sleep(0.5)
-    assert counted.text == f"{len(page)} bytes"  # of the worker
+    wait(lambda: client.ask("GET", "/media/a.svg.txt").text == f"{len(page)} bytes", 30, "the worker's file")
     assert [client.ask("GET", f"/media/{path}").status for path in ("", "missing.png")] == [404, 404]

@@ -13,7 +13,8 @@ from typing import Any
 import yaml
 
 from lab import Lab
-from tests.support.controller import Controller, clone
+from tests.support.controller import Controller
+from tests.support.playbook import ROOT
 
 NAME = "shop.example.org"
 CATALOG = "inventory/group_vars/all/services.yml"
@@ -46,15 +47,15 @@ class User(Controller):
 def installed(lab: Lab, folder: Path, hosts: Sequence[str]) -> Iterator[User]:
     """Return a user who has Tandem and the application, and can log in to these hosts, which get new disks."""
     lab.reset(*hosts, with_packages=True)
-    env, source = lab.env(), clone(folder / "tandem")
-    user = User(folder / "ann")
+    env, user = lab.env(), User(folder / "ann")
     with user:
-        user.install(source)
+        user.use_checkout()
         user.hosts = [env["hosts"][host]["address"] for host in hosts]
         user.add_key(env["ssh"]["key"], env["ssh"]["user"], user.hosts)
-        shutil.copytree(source / "examples/flask", user.home / "shop/notes")
+        shutil.copytree(
+            ROOT / "examples/flask", user.home / "shop/notes", ignore=shutil.ignore_patterns("__pycache__")
+        )
         yield user
-    lab.reset(*hosts)
 
 
 @contextmanager

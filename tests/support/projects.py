@@ -134,13 +134,9 @@ def sdist(folder: Path, name: str, files: dict[str, str], version: str = "1.0") 
     return path
 
 
-def gallery(folder: Path, python: str = "", compiled: bool = False) -> Path:
-    """Write a project from Heroku, with a worker, uploads and a dependency without a wheel.
-
-    `compiled`: that dependency is in C, and it asks for psycopg2 and uWSGI, which have no wheels either.
-    """
-    archive = sdist(folder / "vendor", "rhymes", COMPILED if compiled else PURE)
-    packages = ["flask", "rhymes", *(("psycopg2", "uwsgi") if compiled else ("psycopg2-binary",))]
+def gallery(folder: Path) -> Path:
+    """Write a project from Heroku, with its own Python, a worker, uploads, and dependencies in C without wheels."""
+    archive = sdist(folder / "vendor", "rhymes", COMPILED)
     files = {
         "app.py": GALLERY,
         "database.py": SETTINGS,
@@ -148,9 +144,10 @@ def gallery(folder: Path, python: str = "", compiled: bool = False) -> Path:
         "worker.py": WORKER,
         "make_styles.py": BUILD,
         "Procfile": "web: gunicorn app:app --workers 3\nworker: python worker.py\nrelease: python release.py\n",
-        "requirements.txt": "\n".join(packages),
+        "requirements.txt": "flask\nrhymes\npsycopg2\nuwsgi",
+        ".python-version": "3.14",
     }
-    write(folder, files | ({".python-version": python} if python else {}))
+    write(folder, files)
     options = ["--universal", "--generate-hashes", "--find-links", archive.parent.name, "--emit-find-links"]
     command = ["uv", "pip", "compile", "--quiet", *options, "requirements.txt", "-o", "requirements.lock"]
     subprocess.run(command, cwd=folder, check=True)

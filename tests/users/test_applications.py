@@ -1,36 +1,32 @@
-"""Projects run as their generators write them, and with the habits of real ones, on a bare host."""
+"""Projects run as their generators write them, and the examples as the manual says. One run deploys them all."""
 
 import json
 import os
 import re
-import shutil
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from urllib.parse import urlencode
 
 import pytest
 
-from tests.support import gallery, projects
-from tests.support.controller import first_platform
+from tests.support import projects
+from tests.support.code_blocks import code_blocks
+from tests.support.controller import CLONE, first_platform
 from tests.support.gallery import YEAR, browser, change
 from tests.support.hosts import EDGES
+from tests.support.playbook import ROOT
 
-pytestmark = pytest.mark.full
+pytestmark = pytest.mark.lab("bare")
 
+NAME = "shop.example.org"  # as in the manual
+PAGE = "docs/how-to/{}.md"
+PASSWORD = "a long enough pass phrase"
 HOST = EDGES[0]
 WAGTAIL, NEXT, NEST, PNPM = "wagtail==7.4", "create-next-app@16.4.3", "@nestjs/cli@12.0.15", "pnpm@10.34.10"
 QUIET = {"NEXT_TELEMETRY_DISABLED": "1", "DO_NOT_TRACK": "1"}
 FONT_HOSTS = ("fonts.googleapis.com", "fonts.gstatic.com")
-FAILING = """
-import os
-
-if "CAUSE" in os.environ:
-    raise LookupError(os.environ["CAUSE"])
-
-def app(request, start):
-    start(os.environ["STATUS"], [])
-    return []
-"""
 FONTS = """
 import http.server, ssl, sys
 
@@ -65,225 +61,29 @@ cat ca.pem
 """
 
 
-@pytest.fixture(scope="module")
-def user(lab, tmp_path_factory):
-    """A computer with an inventory for a bare host, without services."""
-    with first_platform(lab, tmp_path_factory.mktemp("a")) as user:
-        yield user
+def generate(home, *command):
+    subprocess.run(command, cwd=home, env=os.environ | QUIET, stdin=subprocess.DEVNULL, check=True)
 
 
-def generate(user, *command):
-    subprocess.run(command, cwd=user.home, env=os.environ | QUIET, stdin=subprocess.DEVNULL, check=True)
+def wagtail_start(home):
+    generate(home, "uvx", "--python", sys.executable, "--from", WAGTAIL, "wagtail", "start", "pages")
 
 
-def add(user, name, folder=None):
-    """Add a project of the home folder under a host name of its own, and return this name."""
-    hostname = f"{name}.example.org"
-    print(user.tandem("new", ".", "--app", f"../{folder or name}", "--hostname", hostname).shown)
-    return hostname
-
-
-def deploy(user, *arguments, check=True):
-    run = user.tandem("deploy", *arguments, check=check)
-    print(f"{run.seconds:.0f} s")
-    return run
-
-
-def words(run):
-    return " ".join(run.shown.split())
-
-
-# -- a project of our own ------------------------------------------------------------------------------
-
-
-@pytest.fixture(scope="module")
-def deployed(user):
-    gallery.add(user, user.folder, python="3.14", compiled=True)
-    predicted = deploy(user, "--check")
-    return predicted, deploy(user)
-
-
-def test_a_project_from_heroku_gets_its_python_and_its_extensions(lab, user, deployed):
-    predicted, _ = deployed
-    client = browser(lab, user)
-    assert client.ask("GET", "/").json() == {
-        "python": "3.14",
-        "rhyme": "in C",
-        "releases": 1,
-        "settings": "of the inventory",
-    }
-    gallery.check_static_files(client)
-    gallery.check_uploads(client)
-    assert "the release is without uwsgi" in words(predicted)
-    assert re.search(
-        r"deployed, python 3\.14\.\d+ of \d{4}-\d\d-\d\d, \d+ days? old", user.tandem("releases").shown
-    )
-    program = "import ssl, zoneinfo; trusted = ssl.create_default_context().get_ca_certs(); "
-    program += "print(len(trusted) > 100, zoneinfo.ZoneInfo('Asia/Tokyo'))"
-    assert "True Asia/Tokyo" in user.tandem("run", "gallery", "python", "-c", program).shown
-
-
-def test_a_controller_without_a_cache_builds_nothing_again(user, deployed):
-    shutil.rmtree(user.home / ".cache/tandem")
-    for arguments in (["--check"], []):
-        run = deploy(user, *arguments)
-        assert not run.hosts_changed, run.changed_tasks()
-
-
-def test_a_rollback_returns_to_the_earlier_static_files(lab, user, deployed):
-    client = browser(lab, user)
-    change(user.folder, lambda services: services["gallery"]["environment"].update(THEME="light"))
-    deploy(user, "gallery")
-    assert client.ask("GET", "/static/build.json").json()["variables"]["THEME"] == "light"
-    user.tandem("rollback", "gallery")
-    assert client.ask("GET", "/static/build.json").json()["variables"]["THEME"] == "dark"
-    assert client.ask("GET", "/").json()["releases"] == 2
-
-
-def test_a_failed_migration_shows_its_exception(lab, user, deployed):
-    change(user.folder, lambda services: services["gallery"]["environment"].update(BROKEN="1"))
-    run = deploy(user, "gallery", check=False)
-    change(user.folder, lambda services: services["gallery"]["environment"].pop("BROKEN"))
-    assert run.rc and "LookupError: the gallery lacks its frames" in run.shown
-    assert browser(lab, user).ask("GET", "/").status == 200
-
-
-def test_all_services_that_do_not_start_or_do_not_answer_are_named(user, deployed):
-    projects.write(user.home / "failing", {"requirements.lock": "", "app.py": FAILING})
-    entries = {
-        name: {"app": "../failing", "hosts": "app", "wsgi": "app:app", "health": "tcp"}
-        | {"port": port, "hostnames": [f"{name}.example.org"], "routes": ["/"]}
-        for name, port in (("one", 6000), ("two", 6100))
-    }
-
-    def deploy_with(**variables):
-        for name, entry in entries.items():
-            entry["environment"] = variables[name]
-        change(user.folder, lambda services: services.update(entries))
-        return deploy(user, check=False)
-
-    try:
-        run = deploy_with(one={"CAUSE": "the first"}, two={"CAUSE": "the second"})
-        assert run.rc and "LookupError: the first" in run.shown and "LookupError: the second" in run.shown
-        run = deploy_with(one={"STATUS": "400 No"}, two={"STATUS": "500 No"})
-        assert run.rc and re.search(r"two\.example\.org\S* .*500", run.shown), run.shown
-        assert re.search(r"one\.example\.org\S* answers 400", words(run)), run.shown
-    finally:
-        change(user.folder, lambda services: [services.pop(name) for name in entries])
-        deploy(user, "--yes")
-
-
-def test_a_rollback_returns_to_the_good_release_after_three_bad_ones(lab, user):
-    entry = {"app": "../letters", "hosts": "app", "wsgi": "app:app", "health": "tcp", "port": 6200}
-    entry |= {"hostnames": ["letters.example.org"], "routes": ["/"], "static_files": {"/files/": "public"}}
-
-    def release(letter, *arguments):
-        code = f"def app(request, start):\n    start('200 OK', [])\n    return [b'{letter}']\n"
-        projects.write(
-            user.home / "letters", {"requirements.lock": "", "app.py": code, "public/a.txt": letter}
-        )
-        deploy(user, *arguments)
-
-    change(user.folder, lambda services: services.update(letters=entry))
-    try:
-        release("A")
-        for letter in "BCD":
-            release(letter, "letters")
-            user.tandem("rollback", "letters")
-        release("E", "letters")
-        deploy(user)
-        assert user.tandem("releases", "letters").shown.count("rolled back") == 3
-        user.tandem("rollback", "letters")
-        client = browser(lab, user, "letters.example.org")
-        assert [client.ask("GET", path).text for path in ("/", "/files/a.txt")] == ["A", "A"]
-    finally:
-        change(user.folder, lambda services: services.pop("letters"))
-        deploy(user, "--yes")
-
-
-# -- generated projects --------------------------------------------------------------------------------
-
-
-def test_wagtail_start(lab, user):
-    generate(user, "uvx", "--python", sys.executable, "--from", WAGTAIL, "wagtail", "start", "pages")
-    add(user, "pages")
-    password = {"DJANGO_SUPERUSER_PASSWORD": "a long enough pass phrase"}
-    change(user.folder, lambda services: services["pages"]["environment"].update(password))
-    assert "manage.py check --deploy says" in words(deploy(user))
-    user.tandem(
-        "run", "pages", "manage.py", "createsuperuser", "--noinput", "--username=ann", "--email=a@example.org"
-    )
-    client = browser(lab, user, "pages.example.org")
-    assert "Welcome to your new Wagtail site" in client.ask("GET", "/").text
-    assert "DEBUG" not in client.ask("GET", "/missing/").text
-    login = client.ask("GET", "/admin/login/")
-    style = client.ask("GET", re.search(r'href="(/static/[^"]+\.css)', login.text)[1])
-    assert (style.status, style.headers["content-type"]) == (200, "text/css")
-    (cookie,) = login.cookies
-    fields = {
-        "csrfmiddlewaretoken": cookie.partition("=")[2],
-        "username": "ann",
-        "password": "a long enough pass phrase",
-    }
-    headers = {
-        "Origin": "https://pages.example.org",
-        "Cookie": cookie,
-        "Content_Type": "application/x-www-form-urlencoded",
-    }
-    answer = client.ask("POST", "/admin/login/", data=urlencode(fields), **headers)
-    assert (answer.status, answer.headers["location"]) == (302, "/admin/")
-
-
-@pytest.fixture
-def fonts(lab, user):
-    """A stand-in for Google Fonts on `world`, which the host takes for the real one; its address."""
-    address = lab.env()["hosts"]["world"]["address"]
-    authority = lab.run("world", ["bash", "-ec", CERTIFICATES], check=True).stdout
-    lab.run(
-        "world", ["systemd-run", "--unit=fonts", "--collect", "python3", "-c", FONTS, address], check=True
-    )
-    trust = "cat > /usr/local/share/ca-certificates/fonts.crt; update-ca-certificates"
-    lab.run(HOST, ["bash", "-ec", trust], input=authority, check=True)
-    names = {"base_etc_hosts_extra": [f"{address} {' '.join(FONT_HOSTS)}"]}
-    (user.folder / "inventory/group_vars/all/fonts.yml").write_text(json.dumps(names))
-    yield address
-    lab.run("world", ["systemctl", "stop", "fonts"], check=True)
-
-
-def test_create_next_app_with_pnpm(lab, user, fonts):
+def create_next_app(home):
     tools = ["npx", "--yes", f"--package={PNPM}", f"--package={NEXT}", "--"]
     generate(
-        user, *tools, "create-next-app", "next", "--yes", "--use-pnpm", "--skip-install", "--disable-git"
+        home, *tools, "create-next-app", "next", "--yes", "--use-pnpm", "--skip-install", "--disable-git"
     )
-    generate(user, *tools, "pnpm", "install", "--lockfile-only", "--dir", "next")
-    name = add(user, "next")
-    change(user.folder, lambda services: services["next"]["build"].update(network=False))
-    refused = deploy(user, check=False)
-    assert refused.rc and "add network: true to `build`" in words(refused), refused.shown
-
-    def allow(services):
-        services["next"]["build"]["network"] = True
-        services["next"]["connects"] = [f"{fonts}:443"]  # a private address
-
-    change(user.folder, allow)
-    deploy(user)
-    client = browser(lab, user, name)
-    page = client.ask("GET", "/").text
-    assert "Create Next App" in page
-    font = client.ask("GET", re.search(r"/_next/static/media/[^\"]+\.woff2", page)[0])
-    assert (font.text, font.headers["cache-control"]) == ("wOF2 of the stand-in", YEAR)
+    generate(home, *tools, "pnpm", "install", "--lockfile-only", "--dir", "next")
 
 
-def test_nest_new(lab, user):
+def nest_new(home):
     options = ["--package-manager", "npm", "--skip-install", "--skip-git"]
-    generate(user, "npx", "--yes", NEST, "new", "nest", *options)
-    generate(user, "npm", "install", "--package-lock-only", "--prefix", "nest")
-    name = add(user, "nest")
-    deploy(user)
-    assert browser(lab, user, name).ask("GET", "/").text == "Hello World!"
+    generate(home, "npx", "--yes", NEST, "new", "nest", *options)
+    generate(home, "npm", "install", "--package-lock-only", "--prefix", "nest")
 
 
-def test_a_workspace_of_pnpm_gets_its_node_and_runs_prestart_once(lab, user):
+def write_workspace(home):
     server = """
         const { count } = require("@shop/counter");
         const answer = { node: process.versions.node.split(".")[0], odd: require("is-odd")(3) };
@@ -308,16 +108,150 @@ def test_a_workspace_of_pnpm_gets_its_node_and_runs_prestart_once(lab, user):
         "packages/api/count.js": 'require("fs").appendFileSync("/data/count", "x")',
         "packages/api/server.js": server,
     }
-    projects.write(user.home / "monorepo", files)
-    generate(user, "npx", "--yes", PNPM, "install", "--lockfile-only", "--dir", "monorepo")
-    add(user, "api", "monorepo/packages/api")
-    change(user.folder, lambda services: services["api"].update(instances=2, volumes=["/srv/api:/data"]))
-    deploy(user)
-    assert browser(lab, user, "api.example.org").ask("GET", "/").json() == {
-        "node": "24",
-        "odd": True,
-        "processors": True,
-        "count": 1,
+    projects.write(home / "monorepo", files)
+    generate(home, "npx", "--yes", PNPM, "install", "--lockfile-only", "--dir", "monorepo")
+
+
+def serve_fonts(lab, user):
+    """Start a stand-in for Google Fonts on `world`, which the host takes for the real one. Returns its address."""
+    address = lab.env()["hosts"]["world"]["address"]
+    authority = lab.run("world", ["bash", "-ec", CERTIFICATES], check=True).stdout
+    lab.run(
+        "world", ["systemd-run", "--unit=fonts", "--collect", "python3", "-c", FONTS, address], check=True
+    )
+    trust = "cat > /usr/local/share/ca-certificates/fonts.crt; update-ca-certificates"
+    lab.run(HOST, ["bash", "-ec", trust], input=authority, check=True)
+    names = {"base_etc_hosts_extra": [f"{address} {' '.join(FONT_HOSTS)}"]}
+    (user.folder / "inventory/group_vars/all/fonts.yml").write_text(json.dumps(names))
+    return address
+
+
+def example(page):
+    """Return the commands of a page's example: those before `tandem deploy`, and those after it."""
+    (commands,) = code_blocks(PAGE.format(page), "Deploy the example")
+    before, after = commands.replace(CLONE, str(ROOT)).split("tandem deploy\n")
+    return before, after
+
+
+@pytest.fixture(scope="module")
+def user(lab, tmp_path_factory):
+    """A user who has deployed all projects. `deployment` is that run."""
+    with first_platform(lab, tmp_path_factory.mktemp("a")) as user:
+        with ThreadPoolExecutor() as pool:
+            writers = (wagtail_start, create_next_app, nest_new, write_workspace)
+            written = [pool.submit(write, user.home) for write in writers]
+            # Compiling the standard library takes half a minute.
+            user.environment.setdefault("GOCACHE", str(Path.home() / ".cache/go-build"))
+            for page in ("flask", "django", "nodejs", "programs"):
+                user.follow(example(page)[0])
+            for one in written:
+                one.result()
+        for folder in ("pages", "next", "nest", "monorepo/packages/api"):
+            hostname = f"{Path(folder).name}.example.org"
+            print(user.tandem("new", ".", "--app", f"../{folder}", "--hostname", hostname).shown)
+        fonts = serve_fonts(lab, user)
+
+        def complete(services):
+            services["pages"]["environment"]["DJANGO_SUPERUSER_PASSWORD"] = PASSWORD
+            services["next"]["build"]["network"] = True
+            services["next"]["connects"] = [f"{fonts}:443"]  # a private address
+            services["api"].update(instances=2, volumes=["/srv/api:/data"])
+
+        change(user.folder, complete)
+        user.deployment = user.tandem("deploy")
+        print(user.deployment.shown)
+        yield user
+
+
+def curl(lab, page):
+    """Run the last command of a page's example on `world`, and return what it has printed."""
+    options = f"--fail --silent --show-error --resolve {NAME}:443:{lab.env()['edges'][0]}"
+    done = lab.run("world", f"{example(page)[1].strip()} {options}")
+    assert done.returncode == 0, (done.stdout, done.stderr)
+    return done.stdout
+
+
+def log_in(client, admin, password):
+    """Log in to the administration at this path as a browser does, and return the status and where it leads."""
+    page = f"{admin}login/"
+    (cookie,) = client.ask("GET", page).cookies
+    token = cookie.partition("=")[2]
+    fields = {"csrfmiddlewaretoken": token, "username": "ann", "password": password, "next": admin}
+    # Django compares them with the address that the edges forward.
+    headers = {
+        "Origin": f"https://{client.name}",
+        "Referer": f"https://{client.name}{page}",
+        "Cookie": cookie,
     }
-    run = deploy(user)
+    kind = "application/x-www-form-urlencoded"
+    answer = client.ask("POST", page, data=urlencode(fields), Content_Type=kind, **headers)
+    return answer.status, answer.headers.get("location")
+
+
+# -- the examples of the manual ------------------------------------------------------------------------
+
+
+def test_flask(lab, user):
+    assert json.loads(curl(lab, "flask")) == []
+
+
+def test_django(lab, user):
+    account = {"Username": "ann", "Email": "ann@example.org", "Password:": PASSWORD, "(again)": PASSWORD}
+    user.converse(example("django")[1], account)
+    client = browser(lab, user, NAME)
+    assert client.ask("GET", "/guestbook/static/admin/css/base.css").status == 200
+    assert log_in(client, "/guestbook/admin/", PASSWORD) == (302, "/guestbook/admin/")
+    assert log_in(client, "/guestbook/admin/", "another one")[0] == 200
+
+
+def test_a_shell_runs_on_the_terminal(user):
+    (command,) = re.findall(r"`(tandem run -t [^`]* shell)`", (ROOT / PAGE.format("django")).read_text())
+    program = "import sys; print('terminal:', sys.stdin.isatty(), 6 * 7); sys.exit(3)"
+    assert "terminal: True 42" in user.converse(command, {">>> ": program}, code=3)
+
+
+def test_node_js(lab, user):
+    assert json.loads(curl(lab, "nodejs"))["greeting"] == "Hello, Ann!"
+
+
+def test_go(lab, user):
+    assert curl(lab, "programs").strip() == lab.run("world", ["sha256sum", "/etc/hostname"]).stdout.split()[0]
+
+
+# -- generated projects --------------------------------------------------------------------------------
+
+
+def test_wagtail_start(lab, user):
+    assert "manage.py check --deploy says" in " ".join(user.deployment.shown.split())
+    user.tandem(
+        "run", "pages", "manage.py", "createsuperuser", "--noinput", "--username=ann", "--email=a@example.org"
+    )
+    client = browser(lab, user, "pages.example.org")
+    assert "Welcome to your new Wagtail site" in client.ask("GET", "/").text
+    assert "DEBUG" not in client.ask("GET", "/missing/").text
+    login = client.ask("GET", "/admin/login/")
+    style = client.ask("GET", re.search(r'href="(/static/[^"]+\.css)', login.text)[1])
+    assert (style.status, style.headers["content-type"]) == (200, "text/css")
+    assert log_in(client, "/admin/", PASSWORD) == (302, "/admin/")
+
+
+def test_create_next_app_with_pnpm(lab, user):
+    client = browser(lab, user, "next.example.org")
+    page = client.ask("GET", "/").text
+    assert "Create Next App" in page
+    font = client.ask("GET", re.search(r"/_next/static/media/[^\"]+\.woff2", page)[0])
+    assert (font.text, font.headers["cache-control"]) == ("wOF2 of the stand-in", YEAR)
+
+
+def test_nest_new(lab, user):
+    assert browser(lab, user, "nest.example.org").ask("GET", "/").text == "Hello World!"
+
+
+def test_a_workspace_of_pnpm_gets_its_node_and_runs_prestart_once(lab, user):
+    expected = {"node": "24", "odd": True, "processors": True, "count": 1}
+    assert browser(lab, user, "api.example.org").ask("GET", "/").json() == expected
+
+
+def test_a_second_deployment_builds_nothing(user):
+    run = user.tandem("deploy")
     assert not run.hosts_changed, run.changed_tasks()

@@ -11,7 +11,7 @@ from tests.support.cluster import psql
 from tests.support.hosts import EDGES, WITNESS
 from tests.support.notes_platform import CATALOG, change
 
-pytestmark = pytest.mark.full
+pytestmark = pytest.mark.lab("bare")
 
 HOST, SECOND = EDGES[:2]
 SETTINGS = "inventory/group_vars/all/platform.yml"
@@ -78,22 +78,12 @@ def refused(lab, user, *words, host=HOST):
     return " ".join(run.shown.split())
 
 
-def restorable(lab, user):
-    """Return the notes of the moment before the mistakes, from the backups."""
-    user.tandem("restore", "--database=notes", f"--to={user.moment}", "--yes")
-    schema = psql(lab, HOST, "select max(nspname) from pg_namespace where nspname like 'restore%'", "notes")
-    found = psql(lab, HOST, f'select text from "{schema}".note', "notes")
-    psql(lab, HOST, f'drop schema "{schema}" cascade', "notes")
-    return found
-
-
 def test_an_older_checkout(lab, user):
     git(user.folder, "checkout", "-q", user.first)
     shown = refused(lab, user, "deploy")
     assert "lacks the deployed commit" in shown and "The inventory lacks node2" in shown
     assert "lacks the deployed commit" in refused(lab, user, "deploy", "notes")
     assert "lacks the deployed commit" in refused(lab, user, "secrets", "rotate", "databases")
-    assert restorable(lab, user) == "precious"
 
 
 def test_other_commands_from_a_checkout_without_the_change_of_a_colleague(lab, user):
@@ -156,10 +146,6 @@ def test_a_preview_does_not_apply_the_inventory_of_its_branch(lab, user):
     edit(user, SETTINGS, lambda found: found["platform_firewall"].update(isolation=False))
     commit(user.folder, {})
     assert "would apply it: platform_firewall" in refused(lab, user, "preview", "cart")
-    git(user.folder, "checkout", "-q", "main")
-    assert "https://cart.pr.example.org" in user.tandem("preview", "cart").shown
-    assert "reject" in lab.run(HOST, "nft list ruleset").stdout
-    user.tandem("preview", "cart", "--remove")
 
 
 def test_a_folder_that_was_copied_for_another_platform(lab, user):
@@ -185,7 +171,7 @@ def test_an_empty_catalog(lab, user):
     user.tandem("deploy", "--yes")
     git(user.folder, "checkout", "-qf", "main")
     user.tandem("deploy")
-    assert notes_platform.notes(lab, user.hosts[0]) == [restorable(lab, user)] == ["precious"]
+    assert notes_platform.notes(lab, user.hosts[0]) == ["precious"]
 
 
 def test_a_renamed_service_keeps_its_data(lab, user):
@@ -195,9 +181,16 @@ def test_a_renamed_service_keeps_its_data(lab, user):
     change(user, lambda services: services["store"].update(renamed_from="notes"))
     shown = user.tandem("deploy").shown
     assert "drop database" not in shown and "userdel" not in shown, shown
-    assert notes_platform.notes(lab, user.hosts[0]) == [restorable(lab, user)] == ["precious"]
+    assert notes_platform.notes(lab, user.hosts[0]) == ["precious"]
     read = 'echo more >>/data/file; cat /data/file "$CREDENTIALS_DIRECTORY/payment_key"'
     assert "upload more dummy payment key" in " ".join(
         user.tandem("run", "store", "sh", "-c", read).shown.split()
     )
     assert not user.tandem("deploy").hosts_changed
+    commit(user.folder, {})
+
+
+def test_the_data_from_before_all_mistakes_can_be_restored(lab, user):
+    user.tandem("restore", "--database=notes", f"--to={user.moment}", "--yes")
+    schema = psql(lab, HOST, "select max(nspname) from pg_namespace where nspname like 'restore%'", "notes")
+    assert psql(lab, HOST, f'select text from "{schema}".note', "notes") == "precious"

@@ -1,10 +1,9 @@
-"""A Compose project moves to a bare host with the script that `tandem new --compose` writes.
+"""A Compose project moves to a new host with the script that `tandem new --compose` writes.
 
 The lab has no Docker. Postgres and Valkey run on `world` instead, and a script in the place of `docker` leads there.
 """
 
 import shutil
-import time
 
 import pytest
 
@@ -13,13 +12,14 @@ from tests.support.controller import first_platform
 from tests.support.gallery import browser
 from tests.support.hosts import EDGES
 from tests.support.playbook import ROOT
+from tests.support.waiting import wait
 
-pytestmark = pytest.mark.full
+pytestmark = pytest.mark.lab("bare")
 
 NAME = "shop.example.org"
 OLD_SERVER = """
-apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends postgresql valkey-server
-systemctl start postgresql valkey-server
+pg_createcluster 17 main --start
+systemctl start valkey-server
 sudo -u postgres psql -c 'create database notes' -c '\\c notes' -c "create table notes as select 'of Postgres' as text"
 valkey-cli -n 2 rpush jobs upload
 """
@@ -43,6 +43,7 @@ esac
 def user(lab, tmp_path_factory):
     env = lab.env()
     old = env["hosts"]["world"]["address"]
+    lab.reset("world", with_packages=True)
     lab.run("world", ["bash", "-ec", OLD_SERVER], timeout=600, check=True)
     with first_platform(lab, tmp_path_factory.mktemp("c"), old) as user:
         (user.home / "bin/docker").write_text(DOCKER.format(old=f"{env['ssh']['user']}@{old}"))
@@ -56,7 +57,6 @@ def user(lab, tmp_path_factory):
         project = shutil.copytree(ROOT / "tests/e2e/apps/compose", user.home / "notes")
         (project / "debian.tar.gz").write_bytes(image_base.layer(("python3-psycopg2", "python3-redis")))
         yield user
-    lab.reset("world")
 
 
 def test_the_script_moves_the_data(lab, user):
@@ -70,11 +70,9 @@ def test_the_script_moves_the_data(lab, user):
     assert (
         (user.folder / "inventory/.secrets/services/web/secret_key").read_text().startswith("$ANSIBLE_VAULT")
     )
-    client, deadline = browser(lab, user, NAME), time.monotonic() + 60
+    client = browser(lab, user, NAME)
     expected = [["of Postgres", "of the volume"], "{{ notes }}", "the key of the old server"]
-    while (found := client.ask("GET", "/").json()) != expected:
-        assert time.monotonic() < deadline, found
-        time.sleep(2)
+    wait(lambda: client.ask("GET", "/").json() == expected, 60, f"the answer {expected}")
 
 
 def test_the_next_deployments_need_no_dump(lab, user):

@@ -9,7 +9,7 @@ from tests.support import notes_platform, pgp
 from tests.support.hosts import EDGES
 from tests.support.playbook import ROOT
 
-pytestmark = pytest.mark.full
+pytestmark = pytest.mark.lab("bare")
 
 HOST, PORT = EDGES[0], 8099
 PLATFORM = "inventory/group_vars/all/platform.yml"
@@ -40,8 +40,7 @@ def repository(lab, tmp_path_factory):
     serve = f"""mkdir -p /srv/apt && echo "$1" | base64 -d | tar -C /srv/apt -xz
         systemd-run python3 -m http.server -d /srv/apt {PORT}"""
     lab.run("world", ["sh", "-ec", serve, "sh", packed], check=True)
-    yield f"http://{lab.env()['hosts']['world']['address']}:{PORT}", own, other
-    lab.reset("world")
+    return f"http://{lab.env()['hosts']['world']['address']}:{PORT}", own, other
 
 
 @pytest.fixture(scope="module")

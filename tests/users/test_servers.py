@@ -1,6 +1,7 @@
-"""Servers as users have them: with other software, a password for sudo, and public and private addresses."""
+"""Two servers as users have them: with other software, a password for sudo, and public and private addresses."""
 
 import json
+import re
 import subprocess
 
 import pytest
@@ -9,10 +10,13 @@ import yaml
 from lab import network
 from lab.paths import ROUTER
 from tests.support import console, dns, notes_platform
+from tests.support.cluster import nodes, psql
 from tests.support.hosts import EDGES
+from tests.support.notes_load import NotesLoad
 from tests.support.notes_platform import NAME
+from tests.support.waiting import wait
 
-pytestmark = pytest.mark.full
+pytestmark = pytest.mark.lab("bare")
 
 # The first host has its public address on an interface; the lab's router forwards that of the second one.
 RENTED, BEHIND_NAT = EDGES[:2]
@@ -28,6 +32,16 @@ systemctl start nginx
 pg_createcluster 17 main --start
 """
 PASSWORD = "dummy password"
+# Has the lock of apt until an installation has waited for it, and notes the command of that.
+HOLDER = """
+import fcntl, pathlib, subprocess, time
+lock = open("/var/lib/dpkg/lock-frontend", "w")
+fcntl.lockf(lock, fcntl.LOCK_EX)
+while " install " not in (waiting := subprocess.getoutput("pgrep -ax apt-get")):
+    time.sleep(0.2)
+pathlib.Path("/run/waiting-apt").write_text(waiting)
+time.sleep(5)
+"""
 # Reads the status until all hosts have answered or failed, and ends the console.
 BROWSER = """#!/bin/sh
 page=$(grep -o 'http://[^"]*' "$1")
@@ -119,18 +133,14 @@ def test_a_deployment_asks_for_the_password_and_waits_for_apt(lab, user):
     settings = {"platform_dns": {"zones": [NAME]}}
     (user.folder / "inventory/group_vars/all/dns.yml").write_text(yaml.safe_dump(settings))
     notes_platform.change(user, lambda services: services["notes"].update(packages=["hello"]))
-    # From the start of the first apt-get on, for longer than Ansible waits by default.
-    hold = (
-        "import fcntl, os, time; file = open('/var/lib/dpkg/lock-frontend', 'w'); fcntl.lockf(file, fcntl.LOCK_EX)\n"
-        "while os.system('pgrep -x apt-get >/dev/null'): time.sleep(0.2)\n"
-        "time.sleep(130)"
-    )
-    lab.run(RENTED, ["systemd-run", "--unit=holder", "python3", "-c", hold], check=True)
+    lab.run(RENTED, ["systemd-run", "--unit=holder", "python3", "-c", HOLDER], check=True)
     answers = {"Password for sudo": PASSWORD, "Continue? [y/N]": "y"}
     shown = user.converse("setsid --ctty --wait tandem deploy", answers)
     print(shown)
     assert PASSWORD not in shown and "Continue? [y/N]" in shown
-    assert lab.run(RENTED, "systemctl is-active holder").returncode
+    # After the first boot, unattended-upgrades has the lock for some minutes.
+    waiting = lab.run(RENTED, "cat /run/waiting-apt", check=True).stdout
+    assert int(re.search(r"Lock::Timeout=(\d+)", waiting)[1]) >= 600
 
 
 def test_the_replaced_configuration_has_a_copy(lab, user):
@@ -163,3 +173,26 @@ def test_the_console_uses_the_password_and_opens_the_browser(user):
     assert all(
         ("Instances", "ok") in [(one["title"], one["state"]) for one in host["components"]] for host in hosts
     )
+
+
+def test_two_hosts_lose_no_write_with_either_one(lab, user):
+    """Without the second host, writes continue. Without the first one, the database is down."""
+
+    def states():
+        return [node["reported"] for node in nodes(lab, monitor=RENTED)]
+
+    def standby(sql):
+        return psql(lab, BEHIND_NAT, sql, "notes").splitlines()
+
+    with NotesLoad(lab, NAME, PUBLIC) as load:
+        load.wait_for(20)
+        lab.kill(BEHIND_NAT)
+        wait(lambda: states()[0] == "wait_primary", 60, "a primary without its standby")
+        load.wait_for(20)
+        lab.boot(BEHIND_NAT)
+        wait(lambda: states() == ["primary", "secondary"], 120, "the return of the standby")
+        load.wait_for(30)
+        lab.kill(RENTED)
+    wait(lambda: not load.lost(standby("select text from note")), 10, "all acknowledged notes on the standby")
+    assert standby("select text from note group by text having count(*) > 1") == []
+    assert standby("select pg_is_in_recovery()") == ["t"]
