@@ -6,19 +6,15 @@ import argparse
 import sys
 from collections.abc import Sequence
 
-from tests.suites.labs import LABS
 from tests.suites.record import Record
 from tests.suites.runner import Runner
-from tests.suites.table import EVERY_CHANGE, ROOT, SUITES, Suite
+from tests.suites.table import ROOT, SUITES, Suite, in_order
 
 
 def choose(names: Sequence[str]) -> list[Suite]:
-    """Return suites by name, or else all: by their lab, and first those that the next one can follow on it."""
-    known, labs = {suite.name: suite for suite in SUITES}, ["", *LABS]
-    return [known[name] for name in names] or sorted(
-        (suite for suite in SUITES if not suite.by_hand),
-        key=lambda suite: (suite.name not in EVERY_CHANGE, labs.index(suite.lab), not suite.keeps),
-    )
+    """Return suites by name, or else all."""
+    known = {suite.name: suite for suite in SUITES}
+    return [known[name] for name in names] or in_order(suite for suite in SUITES if not suite.by_hand)
 
 
 def show(record: Record) -> None:

@@ -6,7 +6,7 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
-from tests.suites.components import suites_of
+from tests.suites.selection import suites_of
 from tests.suites.table import EVERY_CHANGE, Suite
 
 FILE = "tests/suites/passed.txt"
@@ -21,15 +21,6 @@ VERSION = "galaxy.yml"
 def git(root: Path, *arguments: str) -> str:
     """Return the output of git in a checkout. Raises `CalledProcessError`."""
     return subprocess.run(["git", *arguments], cwd=root, capture_output=True, text=True, check=True).stdout
-
-
-def selects(path: str, suite: Suite) -> bool:
-    """Return whether a change of a file makes a suite due. `path` is relative to the checkout."""
-    if path == FILE:
-        return False
-    if suite.name in EVERY_CHANGE:
-        return True
-    return not path.endswith(".md") and (path.startswith(suite.tests) or suite.name in suites_of(path))
 
 
 @dataclass(frozen=True)
@@ -87,5 +78,9 @@ class Record:
             changed = self.changed(commit)
         except subprocess.CalledProcessError:
             return f"this clone does not have {commit}"
-        files = [path for path in changed if selects(path, suite) or (release and path == VERSION)]
+        files = [
+            path
+            for path in changed
+            if suite.name in {*EVERY_CHANGE, *suites_of(path)} or (release and path == VERSION)
+        ]
         return f"{files[0]} and {len(files) - 1} more" if len(files) > 1 else "".join(files)

@@ -16,9 +16,9 @@ from functools import cache
 from pathlib import Path
 
 from lab import Lab, snapshots
-from tests.suites.components import PRODUCT
 from tests.suites.labs import LABS, Kind
 from tests.suites.record import git
+from tests.suites.selection import PRODUCT
 from tests.suites.table import ROOT
 
 DEPLOYED = (*PRODUCT, "apps", "sdk", "examples/flask", "inventories", "lab", "packages", ":!*.md")

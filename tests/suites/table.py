@@ -7,8 +7,11 @@ The others are listed here.
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
+
+from tests.suites.labs import LABS
 
 ROOT = Path(__file__).resolve().parents[2]
 OUTPUTS = ROOT / ".cache/suites"
@@ -40,6 +43,12 @@ def name_of(file: Path) -> str:
     """Return the name of a test file's suite. `tests/acme/test_acme.py` is called only `acme`."""
     parts = dict.fromkeys([file.parent.name, file.stem.removeprefix("test_")])
     return "-".join(parts).replace("_", "-")
+
+
+def in_order(suites: Iterable[Suite]) -> list[Suite]:
+    """Return suites in the order of a run: those for every change, then by lab; first those that keep their lab."""
+    labs = ["", *LABS]
+    return sorted(suites, key=lambda one: (one.name not in EVERY_CHANGE, labs.index(one.lab), not one.keeps))
 
 
 def marked() -> list[Suite]:
