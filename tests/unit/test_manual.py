@@ -11,7 +11,7 @@ from tandem_cli.commands import main, reference
 from tests.support.commands import pages
 from tests.support.playbook import ROOT
 
-MOST_BYTES = 300_000
+README_BYTES, PROCEDURE_BYTES = 7_000, 8_000
 # A change of these restarts services of users, so they keep the paths that they were written with.
 ON_HOSTS = re.compile(r"roles/\w+/(files|templates|tasks)/|plugins/module_utils/|dashboards/|sdk/src/")
 NOT_CHECKED = ("tests/unit/", "molecule/")  # released versions, and invented paths
@@ -28,8 +28,13 @@ def docs(key):
     return CliRunner().invoke(main, ["docs", key]).output
 
 
-def test_its_size():
-    assert sum(path.stat().st_size for path in pages() if path.parent.name != "runbooks") <= MOST_BYTES
+def test_the_readme_is_short():
+    assert (ROOT / "README.md").stat().st_size <= README_BYTES
+
+
+@each_page("tutorial", "how-to")
+def test_procedures_are_short(page):
+    assert page.stat().st_size <= PROCEDURE_BYTES
 
 
 def test_no_two_pages_have_the_same_name():
