@@ -15,7 +15,6 @@ INVENTORY ?=
 FAULTS ?=
 ROUNDS ?= 5
 SEED ?= 1
-RESUME ?=
 DEPLOYED ?=
 ROWS ?=
 TESTS ?=
@@ -119,40 +118,18 @@ s3: setup ## Test the copy of the backups with a real S3 server (SeaweedFS) and 
 	@$(PYTEST) tests/s3 -v
 
 .PHONY: faults
-faults: setup ## Run every fault ROUNDS times on the running lab (over two hours a round), or some: FAULTS="kill-primary full-disk"; RESUME=1 continues
-	@$(PYTEST) tests/faults -v -s --rounds $(ROUNDS) $(if $(RESUME),--resume) $(if $(FAULTS),-k '$(subst $(space), or ,$(strip $(FAULTS)))')
+faults: export ANSIBLE_INVENTORY := inventories/lab-small
+faults: export TANDEM_LAB_OBSERVABILITY := false
+faults: setup ## Run the faults of Postgres ROUNDS times on the running lab of LAB=small, or some: FAULTS="hang-primary full-disk"
+	@$(PYTEST) tests/faults/test_{postgres,rare,disk_space}.py -v -s --rounds $(ROUNDS) $(if $(FAULTS),-k '$(subst $(space), or ,$(strip $(FAULTS)))')
 
 .PHONY: kills
-kills: setup ## Kill deploy, grow, secrets rotate and restore at random tasks on new hosts: ROUNDS rounds from SEED, for at most MINUTES
-	@$(PYTEST) tests/kills -v -s -x --seed $(SEED) --seeds $(ROUNDS) --minutes $(MINUTES)
+kills: setup ## Kill commands at random tasks on new hosts: ROUNDS rounds from SEED; those with an even seed also grow
+	@$(VENV)/python -m tests.suites kills -- -x --seed $(SEED) --seeds $(ROUNDS)
 
 .PHONY: upgrade
 upgrade: setup packages ## Deploy an earlier version on a new lab (DEPLOYED=8382da88, 99bccd7d or ed14efa), store data, upgrade under load, and test the data; some tests with TESTS="releases messages"
 	@$(PYTEST) tests/upgrade -v -s $(if $(DEPLOYED),--deployed $(DEPLOYED)) $(if $(TESTS),-k '$(subst $(space), or ,$(strip $(TESTS)))')
-
-.PHONY: replace
-replace: setup packages ## Update, reboot and replace the hosts of the running lab under load (up to two hours); some tests with TESTS="updates monitor"
-	@$(PYTEST) tests/replace -v -s $(if $(TESTS),-k '$(subst $(space), or ,$(strip $(TESTS)))')
-
-.PHONY: acme
-acme: setup ## Request, renew and lose certificates of a public CA on the running lab under load (half an hour)
-	@$(PYTEST) tests/acme -v -s
-
-.PHONY: cdn
-cdn: setup ## Put a CDN in front of the running lab's edges: who is admitted, what is stored, purges (ten minutes)
-	@$(PYTEST) tests/cdn -v -s
-
-.PHONY: observe
-observe: setup packages ## Test dashboards, logs, alerts and notifications on the running lab, also during faults (about an hour)
-	@$(PYTEST) tests/observability -v -s
-
-.PHONY: console
-console: setup ## Test `tandem console` in Chromium on the running lab under load, and while a host is killed (five minutes)
-	@$(PYTEST) tests/console -v -s
-
-.PHONY: entry
-entry: setup ## Test name servers and virtual IPs on the running lab, also during faults (a quarter of an hour)
-	@$(PYTEST) tests/entry -v -s
 
 .PHONY: bench
 bench: setup ## Measure deployments and the idle lab and print a table; some rows with ROWS="second release status idle"; beside an earlier version with DEPLOYED=99bccd7d

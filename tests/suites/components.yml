@@ -212,7 +212,7 @@
 - suites: [shop-orders]
   paths: P/{derivation,views}/* A/derive playbooks/{site,tasks/derive}.yml inventories/lab/* apps/*/src/* sdk/src/*
 - suites: [observability-component]
-  paths: P/{component,components/__init__}.py examples/component/*
+  paths: P/component.py examples/component/*
 - suites: [collection]
   paths: meta/* galaxy.yml pyproject.toml tools/{release,wheel_hook}.py
 - suites: [users-tutorial]

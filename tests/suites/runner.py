@@ -71,6 +71,8 @@ class Runner:
         if not self.call(suite.command, variables):
             if self.record.head() != commit:
                 print(f"{suite.name}: {NEW_VERSION}", flush=True)
+            words = [f"{name}={value}" for name, value in variables.items() if not name.endswith("_KIND")]
+            print(f"== again, on the lab as it is: {shlex.join([*words, *suite.command])}", flush=True)
             return "failed"
         if suite.keeps:
             self.shared = suite.lab
