@@ -18,7 +18,7 @@ OUTPUTS = ROOT / ".cache/suites"
 MARKER = re.compile(
     r'^pytestmark = .*\bmark\.lab\("(?P<lab>[a-z-]+)"(?P<keeps>, keeps=True)?\)', re.MULTILINE
 )
-RELEASED = ("8382da88", "99bccd7d", "ed14efa")
+VERBOSE = ("-v", "-s", "--durations=15")
 # `make test` runs them, for every change.
 EVERY_CHANGE = ("lint", "unit", "e2e-platform")
 
@@ -57,7 +57,7 @@ def marked() -> list[Suite]:
     for file in sorted(ROOT.glob("tests/*/test_*.py")):
         if found := MARKER.search(file.read_text(encoding="utf-8")):
             path = str(file.relative_to(ROOT))
-            command = ("pytest", path, "-v", "-s", "--durations=15")
+            command = ("pytest", path, *VERBOSE)
             suites.append(Suite(name_of(file), command, (path,), found["lab"], bool(found["keeps"])))
     return suites
 
@@ -81,6 +81,13 @@ def roles() -> list[Suite]:
     ]
 
 
+def upgrade(commit: str, without: Iterable[str] = ()) -> Suite:
+    """Return the suite that upgrades from a released commit. `without`: files that another one has run."""
+    left_out = [f"--ignore=tests/upgrade/test_{name}.py" for name in without]
+    command = ("pytest", "tests/upgrade", f"--deployed={commit}", *left_out, *VERBOSE)
+    return Suite(f"upgrade-{commit}", command, ("tests/upgrade/",), "none")
+
+
 SUITES = (
     Suite("lint", ("make", "lint")),
     Suite("unit", ("make", "unit")),
@@ -90,10 +97,10 @@ SUITES = (
     Suite("s3", ("make", "s3"), ("tests/s3/",)),
     Suite("lab", ("make", "lab-test"), ("tests/lab/", "lab/"), "none"),
     Suite("vm", ("make", "vm-test"), ("tests/vm/",), "none", by_hand=True),
-    *(
-        Suite(f"upgrade-{commit}", ("make", "upgrade", f"DEPLOYED={commit}"), ("tests/upgrade/",), "none")
-        for commit in RELEASED
-    ),
+    upgrade("8382da88"),
+    # The documented commands are those of all releases. A first Redis is added in the same way to both older ones.
+    upgrade("99bccd7d", without=["5_commands"]),
+    upgrade("ed14efa", without=["5_commands", "8_redis"]),
     *slow_units(),
     *roles(),
     *marked(),
