@@ -62,3 +62,6 @@ def test_drift_is_repaired(lab, logs):
     lab.run(edge, ["nginx", "-t", "-q"], check=True)
     assert lab.run(app, ["systemctl", "is-active", UNIT]).stdout.strip() == "active"
     assert psql(lab, primary(lab), MAY_INSERT, "notes") == "t"
+
+    again = play("site.yml", log=logs / "again.log")
+    assert not again.hosts_changed, again.changed_tasks()

@@ -74,14 +74,13 @@ def keys_of_callers():
 
 @pytest.fixture(scope="module")
 def before(lab, logs):
-    """The secrets, the recovery key and a certificate that a thief has.
-
-    This run deploys the additions, and does the first step. That changes only the recovery key and the secret store.
-    """
-    found = {"time": time.time(), "key": key_of(SECRETS), "ca": (SECRETS / "ca/ca.pem").read_text()}
-    play("playbooks/rotate.yml", additions(), "-e", "rotate=all begin=true", log=logs / "begin.log")
+    """The secrets, the recovery key and a certificate that a thief has."""
+    play("site.yml", additions(), log=logs / "additions.log")
     wait_settled(lab)
-    return found | {
+    return {
+        "time": time.time(),
+        "key": key_of(SECRETS),
+        "ca": (SECRETS / "ca/ca.pem").read_text(),
         "callers": keys_of_callers(),
         "secrets": generated(SECRETS),
         "certificate": logins.edge_certificate(lab),
@@ -109,6 +108,8 @@ def test_all_are_changed_while_a_host_is_off(lab, logs, before):
     host, leading = standby(lab), primary(lab)
     lab.kill(host)
     wait(lambda: not psql(lab, leading, "show synchronous_standby_names"), 90, "the primary to commit alone")
+    # The first step changes only the secret store. From then on, clients can trust both CAs.
+    play("playbooks/rotate.yml", additions(), "-e", "rotate=all begin=true", log=logs / "begin.log")
     both = (SECRETS / "ca/trusted.pem").read_text()
     assert before["ca"] in both
     edges = [edge for edge in lab.env()["edges"] if edge != lab.env()["hosts"][host]["address"]]
