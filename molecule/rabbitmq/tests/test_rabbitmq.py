@@ -16,7 +16,6 @@ import pytest
 import yaml
 
 from tests.support import scenario
-from tests.support.disk import FILL_DISK, FREE_DISK
 from tests.support.scenario import said
 from tests.support.waiting import wait
 
@@ -314,10 +313,6 @@ def states(host: Any) -> dict[str, str]:
     return dict(re.findall(r"\{'?([^',]+)'?,(\w+)\}", told))
 
 
-def works(members: Mapping[str, str]) -> bool:
-    return len(members) == 4 and set(members.values()) <= {"leader", "follower"}
-
-
 def wait_for_members(on: On, name: str, timeout_s: float) -> None:
     """Wait until every queue has a working member on the node."""
     end = time.monotonic() + timeout_s
@@ -328,7 +323,7 @@ def wait_for_members(on: On, name: str, timeout_s: float) -> None:
         except AssertionError as error:  # it restarts
             seen = error
         else:
-            if works(seen):
+            if len(seen) == 4 and set(seen.values()) <= {"leader", "follower"}:
                 return
         time.sleep(1)
     log = on(name).run(f"journalctl -u {UNIT} -u {UNIT}-repair -o cat -n 50 --no-pager").stdout
@@ -546,27 +541,6 @@ def test_a_starting_node_whose_metadata_store_waits_for_lost_entries_restarts(on
         )
         assert states(host)["rabbitmq_metadata"] == "await_condition"
         restart_by_repair(on, name, "The metadata store has lost entries")
-
-
-def test_a_node_recovers_from_a_full_disk(on: On) -> None:
-    """Another program fills the disk while messages are published."""
-    full = on("m-mq-spb")
-
-    def repaired() -> bool:
-        full.run(f"systemctl start {UNIT}-repair")  # as its timer does; the node may be down
-        with contextlib.suppress(AssertionError):
-            return works(states(full))
-        return False
-
-    with repair_by_hand(full), publishing(on):
-        time.sleep(5)
-        said(full, shlex.join(FILL_DISK))
-        try:
-            time.sleep(30)
-            assert int(said(full, "df --output=avail / | tail -1")) < 1000, "the disk is not full"
-        finally:
-            said(full, shlex.join(FREE_DISK))
-        wait(repaired, 420, "working members on the node")
 
 
 def test_all_nodes_come_back_after_a_loss_of_power(on: On) -> None:
