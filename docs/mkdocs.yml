@@ -74,6 +74,7 @@ nav:
       - docs/reference/commands.md
       - docs/reference/playbooks.md
       - docs/reference/glossary.md
+      - docs/reference/components.md
       - docs/reference/environment.md
       - docs/reference/limits.md
       - docs/reference/responses.md

@@ -15,6 +15,7 @@ README_BYTES, PROCEDURE_BYTES = 7_000, 8_000
 # A change of these restarts services of users, so they keep the paths that they were written with.
 ON_HOSTS = re.compile(r"roles/\w+/(files|templates|tasks)/|plugins/module_utils/|dashboards/|sdk/src/")
 NOT_CHECKED = ("tests/unit/", "molecule/")  # released versions, and invented paths
+IN_A_CHECKOUT = ("whole-system",)  # readers of other pages may have only the command
 MENTION = re.compile(r"(?<![\w/])(?:\.\./)*(docs/[\w/-]+\.md)")
 CODE = re.compile(r"(?ms)^```.*?^```")
 
@@ -52,7 +53,8 @@ def test_one_sentence_per_line_and_named_columns(page):
 
 @each_page("tutorial", "how-to", "runbooks")
 def test_procedures_need_neither_ansible_nor_make(page):
-    assert re.findall(r"(?m)(?:^|`)(?:ansible(?:-\w+)?|make)[ `].*", page.read_text()) == []
+    found = re.findall(r"(?m)(?:^|`)(?:ansible(?:-\w+)?|make)[ `].*", page.read_text())
+    assert found == [] or page.stem in IN_A_CHECKOUT
 
 
 def test_mentioned_pages_exist():
