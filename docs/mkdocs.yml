@@ -101,6 +101,7 @@ nav:
       - CONTRIBUTING.md
       - SECURITY.md
       - docs/contributing/layout.md
+      - docs/contributing/tour.md
       - docs/contributing/testing.md
       - docs/contributing/extending.md
       - docs/contributing/releases.md

@@ -2,6 +2,7 @@
 
 import re
 import subprocess
+from pathlib import Path
 
 import pytest
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.reference import all_keys
@@ -67,6 +68,25 @@ def test_mentioned_pages_exist():
         if not (ROOT / page).is_file() and not (ON_HOSTS.match(name) and docs(page).startswith("# "))
     ]
     assert missing == []
+
+
+def test_each_program_on_the_hosts_is_described():
+    """By its name, or by that of its package."""
+    names = subprocess.check_output(["git", "ls-files", "roles/*/files/*"], cwd=ROOT, text=True).splitlines()
+    programs = {
+        Path(*path.parts[:4]) for path in map(Path, names) if path.suffix in ("", ".py", ".sh", ".erl")
+    }
+    assert programs
+    for program in programs:
+        text = (ROOT / program.with_name("README.md")).read_text()
+        assert re.search(rf"`{re.escape(program.name)}/?`", text), program
+
+
+def test_the_files_of_the_tour_exist():
+    text = (ROOT / "docs/contributing/tour.md").read_text()
+    names = re.findall(r"`((?:src|playbooks|plugins|roles|tests|meta)/[a-z_./0-9]+)`", text)
+    assert names
+    assert [name for name in names if not (ROOT / name).exists()] == []
 
 
 def test_the_descriptions_of_keys_lead_to_pages():
