@@ -22,7 +22,7 @@ description:
     no repository of an earlier task.
 options:
   names:
-    description: Packages, each C(name) or C(name=version).
+    description: Packages, each C(name) or C(name=version). A version may end in C(*).
     type: list
     elements: str
     required: true

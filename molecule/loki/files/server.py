@@ -1,5 +1,8 @@
 #!/usr/bin/python3
-"""Stand-in for Loki and Promtail: reads the same configuration, and tells clients with a certificate what it has."""
+"""Stand-in for Loki and Promtail: reads the same configuration, and tells clients with a certificate what it has.
+
+As Promtail, it sends its host's name to Loki's address every few seconds. As Loki, it lists the names that it got.
+"""
 
 from __future__ import annotations
 
@@ -8,11 +11,16 @@ import os
 import re
 import ssl
 import sys
+import threading
+import time
+import urllib.request
+from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 FILE = next(word.removeprefix("-config.file=") for word in sys.argv if word.startswith("-config.file="))
 CONFIG = Path(FILE).read_text()
+HOSTS: set[str] = set()
 
 
 def setting(name: str) -> str:
@@ -31,11 +39,31 @@ class Handler(BaseHTTPRequestHandler):
             "logs": sorted(path.name for path in Path("/var/log").iterdir()),
             "urls": re.findall(r"url: (\S+)", CONFIG),
         }
-        content = json.dumps(told).encode()
+        is_query = self.path.startswith("/loki/api/v1/label/host/values")
+        self.answer({"status": "success", "data": sorted(HOSTS)} if is_query else told)
+
+    def do_POST(self) -> None:
+        streams = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["streams"]
+        HOSTS.update(stream["stream"]["host"] for stream in streams)
+        self.answer({})
+
+    def answer(self, body: object) -> None:
+        content = json.dumps(body).encode()
         self.send_response(200)
         self.send_header("Content-Length", str(len(content)))
         self.end_headers()
         self.wfile.write(content)
+
+
+def push(url: str) -> None:
+    """Send a stream without lines, for ever."""
+    context = ssl.create_default_context(cafile=setting("ca_file"))
+    context.load_cert_chain(setting("cert_file"), setting("key_file"))
+    body = json.dumps({"streams": [{"stream": {"host": setting("host")}, "values": []}]}).encode()
+    while True:
+        with suppress(OSError):
+            urllib.request.urlopen(url, body, timeout=5, context=context).close()
+        time.sleep(3)
 
 
 def main() -> None:
@@ -50,6 +78,8 @@ def main() -> None:
     context.verify_mode = ssl.CERT_REQUIRED
     server = ThreadingHTTPServer(address, Handler)
     server.socket = context.wrap_socket(server.socket, server_side=True)
+    for url in re.findall(r"url: (\S+/push)", CONFIG):
+        threading.Thread(target=push, args=[url], daemon=True).start()
     server.serve_forever()
 
 

@@ -41,5 +41,7 @@ def test_a_newer_build_stays_and_one_without_the_journal_is_reported(host: Any) 
     assert said(host, "dpkg-query --show promtail").split() == ["promtail", "3.6.11"]
 
 
-def test_the_unit_of_the_package_is_masked(host: Any) -> None:
-    assert said(host, "systemctl is-enabled promtail.service || true") == "masked"
+def test_the_unit_of_the_package_does_not_run(host: Any) -> None:
+    """The package was installed before the role, and has started it."""
+    said(host, "systemctl start promtail.service")
+    assert said(host, "systemctl is-active promtail.service || true") == "inactive"

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import os
 import subprocess
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from fnmatch import fnmatchcase
 
 Query = Callable[[list[str]], str]
 
@@ -24,7 +25,7 @@ def query(names: list[str]) -> str:
 
 
 def missing(wanted: list[str], ask: Query = query) -> list[str]:
-    """Return those of `wanted` ("name" or "name=version") that are not installed, in their order."""
+    """Return those of `wanted` ("name" or "name=version") that are not installed. A version may end in `*`."""
     if not wanted:
         return []
     return absent(wanted, installed([name.split("=", 1)[0] for name in wanted], ask))
@@ -46,7 +47,7 @@ def absent(wanted: list[str], versions: dict[str, str]) -> list[str]:
 
 def _present(item: str, versions: dict[str, str]) -> bool:
     name, _, version = item.partition("=")
-    return name in versions and version in {"", versions[name]}
+    return name in versions and fnmatchcase(versions[name], version or "*")
 
 
 def architecture() -> str:
@@ -57,8 +58,13 @@ def architecture() -> str:
 def is_offered(wanted: str) -> bool:
     """Return whether apt's present lists have a package ("name=version")."""
     name, _, version = wanted.partition("=")
-    rows = [line.split("|") for line in _output("apt-cache", "madison", name).splitlines()]
-    return any(row[1].strip() == version for row in rows if len(row) > 1)
+    return any(fnmatchcase(one, version) for one in offered(name))
+
+
+def offered(name: str, options: Sequence[str] = ()) -> list[str]:
+    """Return the versions of a package in apt's lists, the newest first. `options`: those of apt."""
+    rows = [line.split("|") for line in _output("apt-cache", *options, "madison", name).splitlines()]
+    return [row[1].strip() for row in rows if len(row) > 1]
 
 
 def refresh_lists() -> None:

@@ -1,6 +1,6 @@
 ---
 loki_port: 3100
-loki_version: 3.6.15
+loki_version: 3.6.*
 loki_retention_days: 31
 loki_line_rate_mb: 8
 loki_stream_rate_mb: 4

@@ -25,9 +25,9 @@ argument_specs:
         type: int
         default: 3100
       loki_version:
-        description: Version of the package. 3.6 is the last version with Promtail.
+        description: Version of the package. With C(*) at its end, the newest such version is installed, and then stays. 3.6 is the last version with Promtail.
         type: str
-        default: 3.6.15
+        default: 3.6.*
       loki_retention_days:
         description: Retention of the logs in days. There is no limit for the disk usage.
         type: int

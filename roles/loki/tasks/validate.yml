@@ -4,7 +4,7 @@
     that:
       - loki_address is match('^[0-9.]+$')
       - loki_retention_days >= 1
-      - loki_version is match('^[0-9]+\.[0-9]+\.[0-9]+$')
+      - loki_version is match('^[0-9]+\.[0-9]+\.([0-9]+|[*])$')
       - loki_line_rate_mb >= 1
       - loki_stream_rate_mb >= 1
     quiet: true

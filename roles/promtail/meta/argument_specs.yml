@@ -66,9 +66,9 @@ argument_specs:
         type: int
         default: 9080
       promtail_version:
-        description: Exact version of the package. 3.6.11 is the last one, and gets no more updates. A newer build that is installed stays.
+        description: Version of the package, which may end in C(*). 3.6 is the last one, and gets no more updates. A newer build that is installed stays.
         type: str
-        default: 3.6.11
+        default: 3.6.*
       promtail_first_hours:
         description:
           - Hours of the journals that an instance without a position sends first. If a position is older than this,

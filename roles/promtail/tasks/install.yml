@@ -1,10 +1,19 @@
 ---
-# Grafana's package would start a unit with its own configuration.
+# Grafana's package starts a unit with its own configuration. A mask would not do: the package replaces it with its file.
 - name: Keep the package's unit from starting
+  tandem.platform.files:
+    directories:
+      - path: /etc/systemd/system/promtail.service.d
+    files:
+      - path: /etc/systemd/system/promtail.service.d/tandem.conf
+        template: package_unit.conf.j2
+
+# It has the port of the first instance.
+- name: Stop it if it runs already
   tandem.platform.units:
     units:
       - name: promtail.service
-        masked: true
+        state: stopped
 
 # The group depends on the version of the package; all versions use an existing user.
 - name: Create the user
@@ -24,7 +33,7 @@
       - -c
       - test -x /usr/bin/promtail && dpkg --compare-versions "$(dpkg-query --show promtail | cut -f2)" gt "$1"
       - sh
-      - "{{ promtail_version }}"
+      - "{{ promtail_version | replace('*', '0') }}"
   register: __promtail_newer
   check_mode: false
   changed_when: false

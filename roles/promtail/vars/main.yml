@@ -13,8 +13,9 @@ __promtail_apart: "{{ (promtail_journals + (promtail_files | map(attribute='serv
 __promtail_running: >-
   {{ promtail_targets | tandem.platform.for_each({'name': 'promtail@{[site]}.service', 'state': 'started', 'enabled': true}) }}
 # Each target has a process with a port of its own.
+__promtail_ports: "{{ range(promtail_port | int, promtail_port | int + promtail_targets | length) | list }}"
 __promtail_configurations: >-
-  {{ promtail_targets | zip(range(promtail_port | int, promtail_port | int + promtail_targets | length))
+  {{ promtail_targets | zip(__promtail_ports)
      | tandem.platform.for_each({'path': __promtail_directory ~ '/{0[site]}.yml', 'template': 'promtail.yml.j2',
                                  'validate': '/usr/bin/promtail -config.file=%s -check-syntax', 'notify': ['Restart Promtail']},
                                 ['target', 'port']) }}
