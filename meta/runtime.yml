@@ -9,6 +9,7 @@ plugin_routing:
     deployment_record: *usual
     find_paths: *usual
     firewall: *usual
+    grafana_checks: *usual
     instances: *usual
     platform_status: *usual
     postgres_copy: *usual
@@ -37,6 +38,7 @@ plugin_routing:
     service_traffic: *usual
     store_queries: *usual
     smoke: *usual
+    try_repository: *usual
     upload_folders: *usual
     volume_import: *usual
     # Former names, also of the action plugins that modules have.

@@ -174,3 +174,7 @@
 - name: Check the platform from the users' side
   import_playbook: plays/smoke.yml
   tags: [always]
+
+- name: Check that Grafana's packages were available
+  import_playbook: plays/grafana_missing.yml
+  tags: [always]

@@ -14,4 +14,6 @@
       ansible.builtin.include_role:
         name: tandem.platform.loki
         rolespec_validate: false
-      when: platform.observability and inventory_hostname in loki_hosts
+      when:
+        - platform.observability and inventory_hostname in loki_hosts
+        - grafana_offer.unavailable.loki is not defined

@@ -16,4 +16,6 @@
       ansible.builtin.include_role:
         name: tandem.platform.promtail
         rolespec_validate: false
-      when: platform.logs.lokis | length > 0
+      when:
+        - platform.logs.lokis | length > 0
+        - grafana_offer.unavailable.promtail is not defined

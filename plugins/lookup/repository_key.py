@@ -31,6 +31,10 @@ options:
     description: 40 hexadecimal digits, in upper case.
     type: str
     required: true
+  required:
+    description: With C(false), it warns and returns an empty text if it gets no key. A wrong key is still an error.
+    type: bool
+    default: true
 author:
   - The Tandem authors
 """
@@ -56,9 +60,9 @@ class LookupModule(LookupBase):
         try:
             key, warning = fetch(terms[0], self.get_option("fingerprint"), user_cache() / "keys")
         except (DownloadError, OSError) as error:
-            raise AnsibleError(
-                f"{error}. Next: deploy again when this machine reaches that address"
-            ) from None
+            key, warning = "", f"{error}. Next: deploy again when this machine reaches that address"
+            if self.get_option("required"):
+                raise AnsibleError(warning) from None
         except WrongKey as error:
             raise AnsibleError(
                 f"The key at {terms[0]} is not trusted: {error}. Next: only if its owner has announced a new key, "

@@ -17,6 +17,7 @@ import socket
 import ssl
 import sys
 import threading
+import urllib.request
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
@@ -40,7 +41,9 @@ CONFIG = settings()
 PASSWORD = expanded(CONFIG["security"]["admin_password"])
 SECRET_KEY = expanded(CONFIG["security"]["secret_key"])
 PROVISIONING = Path(CONFIG["paths"]["provisioning"])
-SOURCES = expanded((PROVISIONING / "datasources" / "tandem.yml").read_text())
+WRITTEN = (PROVISIONING / "datasources" / "tandem.yml").read_text()
+SOURCES = expanded(WRITTEN)
+LISTED = re.findall(r"(?ms)^  - name: (.+?)\n +uid: (\S+).*? url: (\S+)", WRITTEN)
 FOLDER = re.search(r"path: (\S+)", (PROVISIONING / "dashboards" / "tandem.yml").read_text())
 Path(CONFIG["paths"]["data"], "grafana.db").touch()
 
@@ -54,15 +57,33 @@ class Handler(BaseHTTPRequestHandler):
         given = self.headers.get("Authorization", "").removeprefix("Basic ")
         if not hmac.compare_digest(base64.b64encode(f"admin:{PASSWORD}".encode()).decode(), given):
             return self.answer(401, {"message": "Unauthorized"})
+        if self.path.startswith("/api/search"):
+            return self.answer(200, [{"title": title} for title in told()["dashboards"].values()])
+        if self.path == "/api/datasources":
+            return self.answer(200, [{"name": name, "uid": uid, "readOnly": True} for name, uid, _ in LISTED])
+        if found := [url for _, uid, url in LISTED if self.path == f"/api/datasources/uid/{uid}/health"]:
+            return self.answer(*health(found[0]))
         return self.answer(200, told())
 
-    def answer(self, status: int, body: dict[str, Any]) -> None:
+    def answer(self, status: int, body: object) -> None:
         content = json.dumps(body).encode()
         self.send_response(status)
         # Without it the end of the connection is the end of the answer, and curl asks TLS to say that, too.
         self.send_header("Content-Length", str(len(content)))
         self.end_headers()
         self.wfile.write(content)
+
+
+def health(url: str) -> tuple[int, dict[str, str]]:
+    """Whether a data source answers a client with the certificate of its entry."""
+    authority, certificate, key, *_ = re.findall(r"\$__file\{([^}]*)\}", WRITTEN)
+    context = ssl.create_default_context(cafile=authority)
+    context.load_cert_chain(certificate, key)
+    try:
+        urllib.request.urlopen(f"{url}/metrics", timeout=5, context=context).close()
+    except OSError as error:
+        return 400, {"status": "ERROR", "message": str(error)}
+    return 200, {"status": "OK"}
 
 
 def told() -> dict[str, Any]:

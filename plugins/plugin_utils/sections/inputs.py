@@ -51,7 +51,7 @@ def reads(section: str) -> Reads:
             included.add(name)
             texts.append(_text(playbooks / "tasks" / name))
     text = "\n".join(texts)
-    variables = set(re.findall(r"\bplatform_\w+", text))
+    variables = set(re.findall(r"\b(?:platform_\w+|\w+_version|\w+_package_file)", text))
     for role in set(re.findall(r"name: tandem\.platform\.(\w+)", text)):
         described = _text(COLLECTION / "roles" / role / "meta/argument_specs.yml")
         defaults = _text(COLLECTION / "roles" / role / "defaults/main.yml")

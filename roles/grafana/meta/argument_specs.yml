@@ -28,9 +28,15 @@ argument_specs:
         type: int
         default: 3000
       grafana_version:
-        description: Version of the package C(grafana). Ignored if C(grafana_package_file) is set.
+        description:
+          - Version of the package C(grafana). With C(*) at its end, the newest such version is installed, and then stays.
+          - Ignored if C(grafana_package_file) is set.
         type: str
-        default: 12.4.11
+        default: 12.4.*
+      grafana_required:
+        description: Fail if no repository has the package. Otherwise the role only prints a message then.
+        type: bool
+        default: false
       grafana_package_file:
         description: A package on the controller, which is installed instead of one from a repository.
         type: path

@@ -11,7 +11,8 @@
 - name: Decide
   ansible.builtin.set_fact:
     __grafana_available: >-
-      {{ grafana_package_file != '' or __grafana_missing.missing | length == 0 or __grafana_missing.offered | length > 0 }}
+      {{ grafana_required or grafana_package_file != ''
+         or __grafana_missing.missing | length == 0 or __grafana_missing.offered | length > 0 }}
 
 - name: Report that no package is available
   ansible.builtin.debug:

@@ -56,6 +56,7 @@ RESULTS = {
     "service_found": {"restarts": []},
     "release_history": {"releases": {}},
     "__grafana_missing": {"missing": []},
+    "grafana_offer": {"usable": True, "unavailable": {}},
     "__buckets_tested": {"rc": 0},
     "__promtail_newer": {"rc": 1},
     "__postgres_limits": {"created": True, "max_connections": 100, "problem": ""},

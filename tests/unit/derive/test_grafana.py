@@ -1,6 +1,9 @@
 """`platform_grafana`: which packages come from Grafana's repository."""
 
+from pathlib import Path
+
 import pytest
+import yaml
 
 
 @pytest.mark.parametrize(
@@ -43,3 +46,10 @@ def test_a_mirror_and_a_fingerprint_as_gpg_prints_it(case):
         "AB12" * 10,
     )
     assert found["source"]["hosts"] == ["mirror.example.org"]
+
+
+def test_the_versions_that_are_tried_are_the_defaults_of_the_roles(case):
+    case.platform["platform_grafana"] = True
+    for name, version in case.platform_views["grafana_repository"]["versions"].items():
+        defaults = Path(__file__).parents[3] / "roles" / name / "defaults/main.yml"
+        assert yaml.safe_load(defaults.read_text())[f"{name}_version"] == version

@@ -161,6 +161,7 @@ def test_each_play_of_the_real_site_is_in_the_section_that_has_begun():
     assert others == [
         "Refuse connections that no service needs any more",
         *("Remove ended previews", "Save the secret store", "Send requests through every edge"),
+        "Check that Grafana's packages were available",
     ]
 
 

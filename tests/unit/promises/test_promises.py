@@ -21,6 +21,8 @@ RELEASED = sorted((Path(__file__).parent / "released").iterdir())
 # Items whose former behaviour was wrong, and why. Everything else in the released surface stays.
 CORRECTIONS = {
     "role exporters.exporters_node_collectors: the default": "an alert needs a further collector",
+    "role grafana.grafana_version: the default": "the repository can lack a version; the installed one stays",
+    "role loki.loki_version: the default": "the repository can lack a version; the installed one stays",
     "role promtail.promtail_version: the default": "3.6.15 was never published",
 }
 

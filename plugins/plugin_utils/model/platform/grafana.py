@@ -19,6 +19,8 @@ NAME = "grafana"
 URL = "https://apt.grafana.com"
 # Published there; the key is in use since August 2023.
 FINGERPRINT = "B53AE77BADB630A683046005963FA27710458545"
+# The defaults of the roles.
+VERSIONS = {"grafana": "12.4.*", "loki": "3.6.*", "promtail": "3.6.*"}
 
 
 def _fingerprint(value: str) -> str:
@@ -85,7 +87,7 @@ def check_grafana(
 
 
 def repository_view(grafana: Grafana, store: str) -> dict[str, Any]:
-    """Return `source`, which role base gets with the key, and `key_url` and `fingerprint` to download that."""
+    """Return `source`, which role base gets with the key, `key_url` and `fingerprint` of that, and `versions`."""
     source = {
         "name": NAME,
         "uris": [grafana.url],
@@ -102,4 +104,5 @@ def repository_view(grafana: Grafana, store: str) -> dict[str, Any]:
         # Grafana's manual names the file with all its keys.
         "key_url": f"{url}/gpg-full.key" if url == URL else f"{url}/gpg.key",
         "fingerprint": grafana.fingerprint,
+        "versions": VERSIONS,
     }

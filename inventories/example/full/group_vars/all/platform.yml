@@ -44,17 +44,13 @@ platform_gateway:
   # clients:  # playbooks/api_clients.yml shows the files of their keys
   #   partner-a: {requests: 100, per: 60}
 
-# Grafana (optional) comes from Grafana's apt repository. VictoriaLogs comes from upstream's release (docs/how-to/logs.md), or from a repository
-# of your own with the package of `make packages`. docs/how-to/packages.md explains how to serve it, and where to get the keys.
+# platform_grafana: true  # installs Grafana from its repository
+
+# VictoriaLogs comes from upstream's release (docs/how-to/logs.md), or from a repository
+# of your own with the package of `make packages`. docs/how-to/packages.md explains how to serve it, and where to get the key.
 # platform_apt_repositories:
 #   - name: tandem
 #     uris: ["https://packages.example.org/tandem/"]
 #     suites: [./]
 #     signed_by: "{{ inventory_dir }}/files/tandem-packages.asc"
 #     packages: [victoria-logs]
-#   - name: grafana
-#     uris: ["https://apt.grafana.com"]
-#     suites: [stable]
-#     components: [main]
-#     signed_by: "{{ inventory_dir }}/files/grafana.asc"
-#     packages: [grafana]
