@@ -339,7 +339,7 @@ def copy_example(name: str, folder: Path) -> str:
     help="Metrics, logs and alerts; default: if the hosts have 2 GiB of memory.",
 )
 @click.option(
-    "--grafana", is_flag=True, help="Also install Grafana, from its repository; includes --observability."
+    "--grafana", is_flag=True, help="Also install Grafana, with Loki and Promtail; includes --observability."
 )
 @click.option(
     "--app",

@@ -35,7 +35,10 @@ ssh_args = -o ControlMaster=auto -o ControlPersist=600s
 NO_OBSERVABILITY = (
     "platform_observability: false  # metrics, logs and alerts need hosts with 2 GiB of memory\n"
 )
-GRAFANA = "platform_grafana: {}  # true installs Grafana from its repository; `tandem console` needs none\n"
+GRAFANA = {
+    False: "platform_grafana: false  # true installs Grafana from its repository; `tandem console` needs none\n",
+    True: "platform_grafana: {loki: true}  # Grafana, with Loki and Promtail for the logs\n",
+}
 LARGER = "# Larger platforms have separate hosts for each group: docs/reference/inventory.md.\n"
 GROW = """\
 # To add a second datacenter, and a small host on a third site that only votes:  tandem grow --hosts "ADDRESS ADDRESS"
@@ -155,7 +158,7 @@ platform_public_names: [{answers.name}]
     ]
     parts.append(f"{OPERATORS if answers.operators else ''}{ISOLATION}{firewall(answers.operators)}")
     parts += [KNOWN_NAMES, CONFIRM_CHANGES]
-    parts.append(GRAFANA.format(str(answers.grafana).lower()) if answers.observability else NO_OBSERVABILITY)
+    parts.append(GRAFANA[answers.grafana] if answers.observability else NO_OBSERVABILITY)
     if len(answers.hosts) == 1:
         parts.append(
             "platform_backups: {data_host: node1}  # keeps its backups available when the platform grows\n"

@@ -145,7 +145,9 @@ def test_memory_decides_about_metrics_and_logs(
     assert Playbook.command[4] == f"tandem.platform.{'doctor' if memory else 'validate'}"
     written = yaml.safe_load((tmp_path / "shop" / PLATFORM).read_text())
     assert written.get("platform_observability", True) == observability
-    assert written.get("platform_grafana") == ("--grafana" in options if observability else None)
+    assert written.get("platform_grafana") == (
+        ("--grafana" in options and {"loki": True}) if observability else None
+    )
     assert "Kept" not in shop(*words).output
 
 
