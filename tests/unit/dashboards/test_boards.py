@@ -216,7 +216,7 @@ def test_no_metric_is_listed_twice():
 
 @every_board
 def test_every_logql_query_has_a_selector_that_matches_something(board):
-    """Loki refuses a selector that nothing has to match. Whether it parses, the test on the lab tells."""
+    """Loki refuses a selector that nothing has to match. test_schema.py parses it."""
     for expr in expressions(board, Source.LOKI):
         chosen = re.findall(r"{[^{}]*}", expr)
         assert chosen, expr

@@ -1,4 +1,7 @@
-"""Every dashboard satisfies the types that Grafana publishes (`@grafana/schema`), checked by TypeScript's compiler."""
+"""Every dashboard satisfies the types that Grafana publishes (`@grafana/schema`), checked by TypeScript's compiler.
+
+Each query for Loki is LogQL, by Grafana's grammar (`@grafana/lezer-logql`).
+"""
 
 import json
 import shutil
@@ -9,6 +12,10 @@ import pytest
 from ansible_collections.tandem.platform.plugins.plugin_utils.views.dashboards import for_grafana
 
 from dashboards.__main__ import files
+from dashboards.boards import BOARDS
+from dashboards.model import Source
+from tandem_cli.console.logs import Search
+from tests.support.panels import everything, filled
 
 SCHEMA = Path(__file__).parent / "schema"
 CACHE = Path(__file__).resolve().parents[3] / ".cache" / "grafana-schema"
@@ -23,7 +30,8 @@ def compiler():
         shutil.copytree(SCHEMA, CACHE, dirs_exist_ok=True)
         subprocess.run(["npm", "ci"], cwd=CACHE, check=True, capture_output=True)
         shutil.copy(CACHE / "package-lock.json", installed)
-    shutil.copy(SCHEMA / "check.ts", CACHE)
+    for name in ("check.ts", "logql.cjs"):
+        shutil.copy(SCHEMA / name, CACHE)
     return CACHE
 
 
@@ -70,3 +78,18 @@ def test_every_dashboard_satisfies_grafanas_types_and_wrong_ones_do_not(compiler
         "refreshing",
     ):
         assert expected in said, said
+
+
+def test_every_query_for_loki_is_logql_and_wrong_ones_are_not(compiler):
+    searches = [Search(), Search("web", "node1", "error", 'a "b" \\ {c} `d`\n', "17")]
+    queries = [
+        filled(one.expr, everything(board))
+        for board in BOARDS
+        for one in (*board.variables, *(query for panel in board.panels() for query in panel.queries))
+        if one.source is Source.LOKI
+    ]
+    assert len(queries) > 20
+    wrong = ['{host="a"', 'rate({host="a"})', '{host="a"} |= b', 'sum by host (rate({host="a"}[5m]))']
+    given = json.dumps([*queries, *(search.logql() for search in searches), *wrong])
+    refused = subprocess.check_output(["node", "logql.cjs"], cwd=compiler, input=given, text=True)
+    assert json.loads(refused) == wrong
