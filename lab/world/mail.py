@@ -8,6 +8,7 @@ POST /mode {mode: normal|unavailable|refuse}: unavailable answers MAIL with 451 
 """
 
 import asyncio
+import base64
 import json
 import sqlite3
 import ssl
@@ -41,6 +42,7 @@ class Store:
         self._database.execute(TABLE)
         self._lock = Lock()
         self.mode = "normal"
+        self.login = b""  # USER\0PASSWORD; empty: none is needed
 
     def add(self, sender: str, recipients: list[str], content: bytes) -> None:
         """Keep a message."""
@@ -73,6 +75,7 @@ class Conversation:
     writer: asyncio.StreamWriter
     tls: ssl.SSLContext | None
     encrypted: bool = False
+    logged_in: bool = False
     sender: str | None = None
     recipients: list[str] = field(default_factory=list)
 
@@ -98,6 +101,9 @@ class Conversation:
             self.encrypted = True
         elif word in ("MAIL", "RCPT", "DATA") and self.tls and not self.encrypted:
             await self._say("530 Must issue a STARTTLS command first")
+        elif word == "AUTH" and self.store.login:
+            self.logged_in = rest == "PLAIN " + base64.b64encode(b"\0" + self.store.login).decode()
+            await self._say("235 Accepted" if self.logged_in else "535 Wrong login")
         elif word == "MAIL":
             await self._mail(rest)
         elif word == "RCPT":
@@ -114,12 +120,17 @@ class Conversation:
         offers = ["world", "8BITMIME", "SMTPUTF8", f"SIZE {MAX_MESSAGE}"]
         if self.tls and not self.encrypted:
             offers.append("STARTTLS")
+        elif self.store.login:
+            offers.append("AUTH PLAIN")
         lines = offers if word == "EHLO" else offers[:1]
         await self._say(*(f"250-{line}" for line in lines[:-1]), f"250 {lines[-1]}")
 
     async def _mail(self, rest: str) -> None:
         if self.store.mode == "unavailable":
             await self._say("451 Try again later")
+            return
+        if self.store.login and not self.logged_in:
+            await self._say("530 Log in first")
             return
         self.sender, self.recipients = _address(rest), []
         await self._say("250 OK")

@@ -58,6 +58,7 @@ class Provider:
         self._database.executescript(TABLES)
         self._lock = threading.Lock()
         self.mode = "normal"
+        self.api_key = ""  # empty: none is needed
         self.seconds = 8.0
         """How long a new payment takes in mode slow."""
 
@@ -179,6 +180,8 @@ class Handler(BaseHTTPRequestHandler):
     def _work(self, body: dict[str, Any]) -> Reply:
         if self.provider.mode == "unavailable":
             raise Refused(503, "not available at the moment")
+        if self.provider.api_key and self.headers.get("Authorization") != f"Bearer {self.provider.api_key}":
+            raise Refused(401, "the API key is wrong")
         key = self.headers.get("Idempotency-Key", "")
         if not key:
             raise Refused(400, "the header Idempotency-Key is required")

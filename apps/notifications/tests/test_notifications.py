@@ -15,6 +15,7 @@ from notifications.models import Base
 from notifications.orders import UnknownUser
 from notifications.senders import Message, SmsStandIn, Smtp, Undeliverable
 from notifications.texts import LANGUAGES, TEXTS
+from pydantic import SecretStr
 from support.desk import DOMAIN, step
 from support.drift import drift
 from support.world import mailbox
@@ -209,6 +210,24 @@ def test_starttls(desk, certificate, tmp_path_factory):
         assert box.mails() == []
         Smtp(desk.settings.model_copy(update={**told, "smtp_ca": certificate[0]})).send(message)
         assert len(box.mails()) == 1
+
+
+def test_login(desk, certificate, tmp_path_factory):
+    tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+    tls.load_cert_chain(*certificate)
+    message = Message("a@b", "ann@example.org", "s", "t", "en")
+    with mailbox(tmp_path_factory.mktemp("login"), tls) as box:
+        box.store.login = b"shop\0right"
+        told = {"smtp_port": box.port, "smtp_starttls": True, "smtp_ca": certificate[0], "smtp_user": "shop"}
+        with pytest.raises(Unavailable, match="refuses the login"):
+            Smtp(desk.settings.model_copy(update={**told, "smtp_password": SecretStr("wrong")})).send(message)
+        Smtp(desk.settings.model_copy(update={**told, "smtp_password": SecretStr("right")})).send(message)
+        assert len(box.mails()) == 1
+
+
+def test_a_login_needs_encryption(desk):
+    with pytest.raises(ValueError, match="needs SMTP_STARTTLS"):
+        type(desk.settings)(**{**dict(desk.settings), "smtp_user": "shop", "smtp_password": "right"})
 
 
 def placeholders(text):

@@ -54,18 +54,23 @@ class Smtp:
         try:
             with self._server() as server:
                 _deliver(server, mail)
+        except smtplib.SMTPAuthenticationError as error:
+            # The message is sound, and waits for the right password.
+            raise Unavailable(f"The mail server refuses the login ({error.smtp_code}).") from error
         except smtplib.SMTPResponseException as error:
             _refuse(error.smtp_code, error.smtp_error)
         except (smtplib.SMTPException, OSError) as error:
             raise Unavailable(f"The mail server does not answer ({type(error).__name__}).") from error
 
     def _server(self) -> smtplib.SMTP:
-        """A connection, encrypted if wanted."""
+        """A connection, encrypted and logged in if wanted."""
         wanted = self.settings
         server = smtplib.SMTP(wanted.smtp_host, wanted.smtp_port, timeout=wanted.smtp_seconds)
         try:
             if wanted.smtp_starttls:
                 server.starttls(context=ssl.create_default_context(cafile=wanted.smtp_ca))
+                if wanted.smtp_user and wanted.smtp_password:
+                    server.login(wanted.smtp_user, wanted.smtp_password.get_secret_value())
         except BaseException:
             server.close()
             raise

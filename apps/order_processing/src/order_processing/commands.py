@@ -26,5 +26,5 @@ def handlers(_settings: BrokerSettings) -> Handlers:
     products = Products(
         Service("products", settings.products_url, internal_token=settings.internal_token_products)
     )
-    provider = Provider(settings.payment_url, settings.payment_seconds)
+    provider = Provider(settings.payment_url, settings.payment_seconds, settings.payment_key)
     return Steps(Database(settings), products, provider).handlers()

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Any, Literal, TypeVar
 
 import requests
-from pydantic import BaseModel, ValidationError
+from pydantic import BaseModel, SecretStr, ValidationError
 from tandem_common.problems import Unavailable
 
 CONNECT_SECONDS = 2.0
@@ -35,6 +35,7 @@ class Provider:
 
     url: str
     seconds: float
+    api_key: SecretStr | None = None
 
     def pay(self, order_id: uuid.UUID, amount: int, currency: str) -> PaymentAnswer:
         """The order's one payment, made now or before; Unavailable while nobody can say what became of it."""
@@ -54,6 +55,8 @@ class Provider:
     def _ask(self, path: str, key: str, body: Mapping[str, Any], model: type[Model]) -> Model:
         # A connection per request: what a provider sends twice must not be taken for the next payment's answer.
         headers = {"Idempotency-Key": key, "Connection": "close"}
+        if self.api_key:
+            headers["Authorization"] = f"Bearer {self.api_key.get_secret_value()}"
         with requests.Session() as session:
             session.trust_env = False
             try:
