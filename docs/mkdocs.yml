@@ -22,6 +22,7 @@ nav:
   - Tutorial:
       - docs/tutorial/first-service.md
       - docs/tutorial/grow.md
+      - docs/tutorial/whole-system.md
   - How to:
       - docs/how-to/your-app.md
       - docs/how-to/flask.md

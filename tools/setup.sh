@@ -5,7 +5,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 packages=(
-  apt-cacher-ng apt-utils bubblewrap buildah ca-certificates chromium curl dnsmasq-base e2fsprogs git gpg gpg-agent iproute2 make mmdebstrap nftables
+  apt-cacher-ng apt-utils bubblewrap buildah ca-certificates chromium curl dnsmasq-base e2fsprogs git gpg gpg-agent iproute2 jq make mmdebstrap nftables
   fonts-dejavu-core openssh-client pipx postgresql procps python3 python3-venv qemu-utils rabbitmq-server redis-server rsync ruby shellcheck skopeo systemd-container util-linux
 )
 

@@ -6,6 +6,7 @@ import os
 from typing import Any
 
 from lab import Lab
+from lab.model import Host
 
 # With the variables that `make lab` has set.
 SETTINGS = [
@@ -31,16 +32,28 @@ def _logs(env: dict[str, Any]) -> str:
     )
 
 
-def _one_host(env: dict[str, Any], curl: str) -> str:
-    """Return the text for the lab with one host and its example."""
-    (host,), (url, *_), (edge, *_) = env["hosts"], env["urls"], env["edges"]
+def _ingresses() -> list[Host]:
+    """Return the hosts with HAProxy's ingress, which only the weather application uses."""
+    return [host for host in Lab().inventories()[0].hosts if host.ingress_names]
+
+
+def _weather(ca: str) -> str:
+    """Return the line about the weather application, which has addresses of its own."""
+    host = _ingresses()[0]
+    name = host.ingress_names[0]
+    return f"  weather    curl --cacert {ca} --resolve {name}:443:{host.ingress_address} https://{name}/health-check\n"
+
+
+def _small(env: dict[str, Any], curl: str) -> str:
+    """Return the text for a lab with the small example."""
+    (host, *_), (url, *_), (edge, *_) = env["hosts"], env["urls"], env["edges"]
     return f"""
-The platform is up, on one host.
+The platform is up.
   edge       {edge}  ({url})
   write      {curl} --json '{{"text": "It works"}}' {url}notes/
   read       {curl} {url}notes/
   the host   ./lab/lab ssh {host}
-  services   export ANSIBLE_INVENTORY=inventories/lab-one; .venv/bin/tandem ps notes
+  services   {"".join(SETTINGS)}.venv/bin/tandem ps notes
 Next: docs/README.md, .venv/bin/tandem --help; `./lab/lab stop {host}` stops the host, `make lab-down` the whole lab.
 {CONSOLE}"""
 
@@ -59,12 +72,12 @@ The platform is up.
   list       {curl} 'https://{name}/products/?size=2'
   register   {curl} -H 'Content-Type: application/json' \\
                -d '{person}' https://{name}/users/register
-  services   .venv/bin/tandem ps orders
+{_weather(ca)}  services   .venv/bin/tandem ps orders
   a host     ./lab/lab ssh {first}
 {_logs(env)}Simulate a fault, and place an order meanwhile:
   ./lab/lab kill {first}  # powers off the host of the primary database; ./lab/lab boot {first} boots it again
   ./lab/lab cut {site}  # disconnects a datacenter; ./lab/lab heal reconnects it
-Next: make test, docs/, ./lab/lab status, .venv/bin/tandem --help; `make lab-down` stops everything.
+Next: docs/tutorial/whole-system.md, ./lab/lab status, .venv/bin/tandem --help; `make lab-down` stops everything.
 {CONSOLE}"""
 
 
@@ -73,7 +86,7 @@ def main() -> None:
     env = Lab().env()
     ca = os.path.relpath(env["ca_file"])
     curl = f"curl --cacert {ca} --resolve {env['public_names'][0]}:443:{env['edges'][0]}"
-    print(_one_host(env, curl) if len(env["hosts"]) == 1 else _shop(env, curl))
+    print(_shop(env, curl) if _ingresses() else _small(env, curl))
 
 
 if __name__ == "__main__":

@@ -166,7 +166,9 @@
 - suites: [role-promtail]
   paths: roles/promtail/*
 - suites: [users-grafana]
-  paths: P/components/{grafana,loki,promtail}.py A/{grafana_dashboards,repository_key} playbooks/plays/{grafana,loki,promtail}.yml
+  paths: >-
+    P/components/{grafana,loki,promtail}.py M/{grafana_checks,host/repository}.py A/{grafana_*,repository_key,try_repository}
+    playbooks/plays/{grafana*,loki.yml,promtail.yml}
 
 # Hosts and secrets
 - suites: [role-base]
@@ -217,6 +219,8 @@
   paths: meta/* galaxy.yml pyproject.toml tools/{release,wheel_hook}.py
 - suites: [users-tutorial]
   paths: src/tandem_cli/{commands/{new,deploy},scaffold/{inventory,hosts,networks}}.py A/smoke playbooks/{plays,tasks}/smoke.yml
+- suites: [users-whole-system]
+  paths: inventories/example/shop/*
 - suites: [role-redis]
   paths: .config/molecule/* molecule/{default,inventory}/* tests/roles/*
 - suites: []
