@@ -60,9 +60,9 @@ def empty(kind: Kind) -> None:
     shutil.rmtree(secrets(kind), ignore_errors=True)
 
 
-def deploy() -> None:
+def deploy(*options: str) -> None:
     """Deploy the lab. Raises `CalledProcessError`."""
-    subprocess.run(["tandem", "deploy"], cwd=ROOT, stdin=subprocess.DEVNULL, check=True)
+    subprocess.run(["tandem", "deploy", *options], cwd=ROOT, stdin=subprocess.DEVNULL, check=True)
     CONTROLLER.mkdir(parents=True, exist_ok=True)
     DEPLOYED_COMMIT.write_text(git(ROOT, "rev-parse", "HEAD"))
 
@@ -101,7 +101,9 @@ def wait_well() -> None:
     while (done := subprocess.run(["tandem", "status"], cwd=ROOT, capture_output=True, text=True)).returncode:
         if time.monotonic() > end:
             raise TimeoutError(f"the lab has problems after {WELL_SECONDS} s:\n{done.stdout}{done.stderr}")
-        time.sleep(2)
+        problems = done.stdout.partition("Problems:")[2] or done.stderr
+        print(f"{time.strftime('%T')} waiting: {' '.join(problems.split())[:200]}", flush=True)
+        time.sleep(1)
 
 
 def create(kind: Kind) -> None:
@@ -122,7 +124,7 @@ def keep(kind: Kind) -> None:
     if kind.deployed:
         wait_well()
         if DEPLOYED_COMMIT.read_text() != git(ROOT, "rev-parse", "HEAD"):
-            deploy()
+            deploy("--tags=always")
 
 
 def restore(kind: Kind) -> None:
