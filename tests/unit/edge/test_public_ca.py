@@ -127,6 +127,9 @@ def edge(tmp_path):
         for program in path.glob("*_*.*"):
             shutil.copy(program, tmp_path)
     (tmp_path / "publish_challenge.sh").chmod(0o755)
+    # A failed request is repeated after a minute, for the sake of another edge. There is none here.
+    renewal = tmp_path / "renew_certificates.py"
+    renewal.write_text(renewal.read_text().replace("AGAIN_S = 60", "AGAIN_S = 0"))
     tls = tmp_path / "tls"
     tls.mkdir()
     command = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc"]
