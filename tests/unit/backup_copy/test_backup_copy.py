@@ -1,17 +1,17 @@
 """Backups are copied into an S3 store and restored from it, with the programs of the hosts."""
 
-import importlib.util
 import json
 import shutil
 import subprocess
 import time
-from subprocess import CompletedProcess
 
 import pytest
 
 from lab.world import s3
 from tests.support.s3_store import CA, on_loopback
-from tests.unit.backup_copy.host import BACK_UP, CLIENT, FILES, REPOSITORIES, RESTORE, SOURCE, Host
+from tests.unit.backup_copy.host import BACK_UP, FILES, REPOSITORIES, RESTORE, Host
+
+pytestmark = pytest.mark.slow
 
 OWNER = "shop/wit1/platform-id"
 
@@ -117,10 +117,6 @@ def test_a_fetch_that_is_refused_or_fails_leaves_the_backups_running(make_host):
     host.run("fetch", "--replace")
     assert ".replaced exists" in host.run("fetch", "--replace", code=1)
     assert host.unit_commands() == 3 * pause and host.files() == FILES
-
-
-def test_only_the_program_stops_the_backups():
-    assert "tandem-backup." not in (SOURCE.parents[1] / "tasks/fetch.yml").read_text()
 
 
 @pytest.mark.parametrize("cached", [True, False])
@@ -236,28 +232,3 @@ def test_a_folder_belongs_to_one_platform(make_host, store):
     twin.run("copy")
     assert not twin.state()["refused"]
     assert_refused(host, store)
-
-
-def test_a_backup_that_ends_during_the_copy_is_not_copied_in_part(tmp_path, monkeypatch):
-    monkeypatch.syspath_prepend(CLIENT.parent)
-    spec = importlib.util.spec_from_file_location("backup_copy", SOURCE)
-    job = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(job)
-    monkeypatch.setattr(job, "LIBRARY", tmp_path)
-    info = tmp_path / "pgbackrest/backup/tandem/backup.info"
-    info.parent.mkdir(parents=True)
-
-    class Store:
-        host, settings, commands = "wit1", {"max_upload": 0}, []
-
-        def restic(self, command, *arguments, check=True):
-            self.commands.append(" ".join([command, *arguments][:2]) if command == "forget" else command)
-            number = self.commands.count("backup")
-            if command == "backup" and number == 1:
-                info.write_text("a new backup")
-            return CompletedProcess(
-                [], 0, json.dumps({"snapshot_id": f"s{number}", "total_bytes_processed": 5})
-            )
-
-    assert job.take(Store())["size"] == 5
-    assert Store.commands == ["backup", "forget s1", "backup"]

@@ -4,6 +4,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 from tests.unit.configurations.generator import generate
 from tests.unit.configurations.project import make_project
 from tests.unit.configurations.traits import ALL_TRAITS, traits
@@ -32,6 +34,7 @@ def test_configurations_are_valid():
     assert cached_facts() == before
 
 
+@pytest.mark.slow
 def test_every_key_is_generated(tmp_path):
     make_project(tmp_path)
     missing = set(ALL_TRAITS)

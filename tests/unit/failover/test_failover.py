@@ -17,6 +17,7 @@ exec runuser -u postgres -- python3 -B /run/repository/tests/unit/failover/scena
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "scenario", ["primary_dies_during_an_import", "old_primary_returns_after_its_wal_was_removed"]
 )

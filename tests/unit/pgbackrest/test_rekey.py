@@ -3,6 +3,8 @@
 import subprocess
 from pathlib import Path
 
+import pytest
+
 from tests.support.host_sandbox import on_host
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -30,6 +32,7 @@ PYTHONPATH=/srv exec runuser -u postgres -- python3 -B /srv/rekeyed.py
 """
 
 
+@pytest.mark.slow
 def test_backups_stay_readable_when_the_key_is_changed(tmp_path):
     subprocess.run(["cp", "-r", ROOT / "roles/pgbackrest/files/backups", tmp_path], check=True)
     subprocess.run(["cp", Path(__file__).with_name("rekeyed.py"), tmp_path], check=True)

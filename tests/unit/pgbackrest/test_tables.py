@@ -35,6 +35,7 @@ exec runuser -u postgres -- python3 -B /run/repository/tests/unit/pgbackrest/$0.
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("program", ["restored_tables", "restored_passwords"])
 def test_a_restore(program):
     command = [
