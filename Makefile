@@ -56,20 +56,34 @@ test-release: setup ## Run the suites that the next release still needs
 test-full: setup ## Run all suites except vm (hours), or some: SUITES="role-nginx acme"
 	@$(VENV)/python -m tests.suites $(SUITES)
 
-.PHONY: lint
+# Without `setup`, which needs root for Debian's packages.
+.PHONY: check
+check: lint-python ## In two minutes, without root or a lab: style, types, and the unit tests that start no program
+	@$(PYTEST) -n 2 -q -rfE -m "not slow" --no-programs tests/unit
+
+.PHONY: lint lint-ansible lint-python lint-keys
 lint: setup ## Check style, types and links
+	@$(MAKE) --no-print-directory --jobs=2 --keep-going --output-sync lint-ansible lint-python lint-keys docs
+
+$(VENV)/ruff:
+	@tools/setup.sh
+
+lint-python: $(VENV)/ruff
 	@ruff check .
 	@ruff format --check .
 	@mypy src lab tools packages dashboards tests/support tests/bench tests/suites playbooks/callback_plugins
 	@mypy --package ansible_collections.tandem.platform.plugins
 	@tools/check-programs.sh
+
+lint-keys:
 	@$(VENV)/python -m tools.keys --check
-	@$(MAKE) --no-print-directory docs
-	@ansible-lint
+
+lint-ansible:
+	@$(VENV)/python -m tools.lint_ansible
 
 .PHONY: unit
-unit: setup ## Run the unit tests
-	@$(PYTEST) -n 2 tests/unit
+unit: setup ## Run the unit tests, except the slow ones, which are suites
+	@$(PYTEST) -n 2 --dist worksteal -m "not slow" tests/unit
 
 .PHONY: apps
 apps: setup ## Check the types of the shop's applications and of the SDK, and run their tests

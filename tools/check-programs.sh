@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks the types of the Python programs that roles install, and all shell scripts. Called by `make lint`.
+# Checks the types of the Python programs that roles install, and all shell scripts. Called by `make check` and `make lint`.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

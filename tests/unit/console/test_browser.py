@@ -10,13 +10,16 @@ from werkzeug.serving import make_server
 
 from tandem_cli.commands import main
 from tests.support.console import chromium
+from tests.unit.conftest import REASON
 
 HTML = '<a href="https://example.org/">x</a><img src=x onerror=alert(1)>%{y}'
 expect.set_options(timeout=60_000)
 
 
 @pytest.fixture(scope="module")
-def page():
+def page(pytestconfig):
+    if pytestconfig.getoption("--no-programs"):
+        pytest.skip(REASON)  # a refused start of Playwright would leave its event loop running
     with chromium() as found:
         yield found
 
