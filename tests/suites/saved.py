@@ -21,7 +21,7 @@ from tests.suites.record import git
 from tests.suites.selection import PRODUCT
 from tests.suites.table import ROOT
 
-DEPLOYED = (*PRODUCT, "apps", "sdk", "examples/flask", "inventories", "lab", "packages", ":!*.md")
+DEPLOYED = (*PRODUCT, "apps", "sdk", "examples/flask", "inventories", "lab", "packages", __file__, ":!*.md")
 CONTROLLER = ROOT / ".cache/saved-labs"
 # The commit is part of Tandem's version, which the hosts record.
 DEPLOYED_COMMIT = CONTROLLER / "commit"
@@ -116,6 +116,7 @@ def create(kind: Kind) -> None:
         empty(kind)
         Lab(quiet=True).up(with_packages=True)
     deploy()
+    wait_well()  # for the first backups, which each suite would await again
     save(kind)
 
 
