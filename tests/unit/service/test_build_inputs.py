@@ -38,7 +38,7 @@ def seen(home, *reads):
     ],
 )
 def test_programs_on_path(home, monkeypatch, folder, files, expected):
-    write(home, f"{folder}/program", "project/vault-password", *files)
+    write(home, Path(folder, "program"), "project/vault-password", *files)
     monkeypatch.chdir(home / "project")
     monkeypatch.setenv("PATH", f"/usr/bin::{Path.home() / folder}")  # an empty one is the current folder
     assert seen(home) == expected
