@@ -24,6 +24,9 @@
     create_home: false
     home: /nonexistent
     shell: /usr/sbin/nologin
+  register: __promtail_account
+  # Check mode has not created the group, which the user of an installed package may lack.
+  failed_when: __promtail_account is failed and not ansible_check_mode
 
 # Somebody may have built it from the source of a later Loki, and apt refuses to install an earlier version.
 - name: Check whether a newer build is installed
