@@ -8,6 +8,13 @@
       - path: /etc/systemd/system/loki.service.d/tandem.conf
         template: package_unit.conf.j2
 
+# It has the same port.
+- name: Stop it if it runs already
+  tandem.platform.units:
+    units:
+      - name: loki.service
+        state: stopped
+
 # With its version, because Debian has another program with this name.
 - name: Install Loki
   tandem.platform.packages:
