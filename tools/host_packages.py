@@ -59,7 +59,10 @@ def ensure() -> Path:
         if done.returncode:
             shutil.rmtree(building, ignore_errors=True)
             sys.exit(f"The hosts' packages could not be installed:\n{done.stderr[-2000:]}")
-        building.rename(wanted)
+        if wanted.exists():  # another checkout was quicker
+            shutil.rmtree(building)
+        else:
+            building.rename(wanted)
     wanted.touch()
     for other in wanted.parent.iterdir():
         if other.stat().st_mtime < time.time() - UNUSED_SECONDS:
