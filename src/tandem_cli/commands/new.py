@@ -38,6 +38,7 @@ from tandem_cli.scaffold.inventory import (
 from tandem_cli.scaffold.locks import lock_packages
 from tandem_cli.scaffold.networks import networks, outside, own_addresses
 from tandem_cli.scaffold.projects import read_application
+from tandem_cli.scaffold.signs import MARK, count_todos
 
 EXAMPLES = collection.FOLDER / "examples"
 CATALOG = "inventory/group_vars/all/services.yml"
@@ -193,13 +194,19 @@ def application_entries(
                 )
 
 
+def catalog_file(folder: Path) -> Path:
+    """Return the file with `services`, which need not exist."""
+    files = sorted((folder / "inventory").rglob("*.y*ml"))
+    with_services = [file for file in files if re.search(r"(?m)^\ufeff?services:", read_yaml(file))]
+    return (with_services or [folder / CATALOG])[-1]  # Ansible uses the last one
+
+
 def add_to_catalog(
     folder: Path, applications: list[Application], hostname: str = "", compose: Import | None = None
 ) -> None:
     """Add applications or a Compose project to the file with `services`, which is created if there is none."""
     files = sorted((folder / "inventory").rglob("*.y*ml"))
-    with_services = [file for file in files if re.search(r"(?m)^\ufeff?services:", read_yaml(file))]
-    file = (with_services or [folder / CATALOG])[-1]  # Ansible uses the last one
+    file = catalog_file(folder)
     text = before = read_yaml(file) if file.exists() else ""
     text = text or EMPTY_CATALOG
     entries = (
@@ -222,8 +229,6 @@ def add_to_catalog(
         file.write_text(text, encoding="utf-8", newline=line_end)
     if added:
         click.echo(f"Added to {file}:\n\n{''.join(added)}")
-    if any(f"# {catalog.MARK}: " in entry for entry in added) and not compose:
-        click.echo(f"Before you deploy, decide what the lines with {catalog.MARK} say.")
 
 
 def count_datacenters(hosts: str, wanted: int | None) -> int:
@@ -288,18 +293,23 @@ def check(folder: Path, servers: Mapping[str, Server | None], compose: Import | 
         click.echo("Next: correct this, then run the same command again", err=True)
         sys.exit(code)
     enter = "" if folder.resolve() == Path.cwd() else f"cd {folder}, and "
+    file = catalog_file(folder)
+    todos = count_todos(read_yaml(file))
+    state = f"{file} has {todos} open {MARK}{'s' * (todos > 1)}" if todos else "The inventory is valid"
+    first = f"do what each {MARK} says, and remove its line; then " if todos else ""
     if silent := [host for host, server in servers.items() if not server]:
         click.echo(
             f"The servers were not examined: `ssh {silent[0]}` does not log in without a question. When it does, run "
             "tandem doctor"
         )
     elif servers and examine(folder, options):
+        but = "and" if todos else "but"
         click.echo(
-            f"The inventory is valid, but the servers are not ready. Next: correct this; {enter}tandem doctor"
+            f"{state}, {but} the servers are not ready. Next: {first}correct this; {enter}tandem doctor"
         )
         return
     command = compose and compose.move_command
-    click.echo(f"The inventory is valid. Next: {command or f'{enter}tandem deploy --check'}")
+    click.echo(f"{state}. Next: {first}{command or f'{enter}tandem deploy --check'}")
 
 
 def copy_example(name: str, folder: Path) -> str:

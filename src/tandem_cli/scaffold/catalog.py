@@ -12,13 +12,13 @@ import yaml
 
 from tandem_cli.runner.syntax import Loader
 from tandem_cli.scaffold.application import PUBLIC_NAME, SERVICE, Application
+from tandem_cli.scaffold.signs import MARK, Entry
 
 Services = Mapping[str, Mapping[str, Any]]
 
 FIRST_PORT = 5000
 PORT_STEP = 100  # more than a service can have instances
 INDENT = "  "
-MARK = "TODO"  # begins the lines about what the user has to decide
 ANY_NAME = "{{ platform_public_names[0] }}"
 
 
@@ -45,7 +45,8 @@ def as_written(value: Any) -> Any:
         return {key: as_written(item) for key, item in value.items()}
     if isinstance(value, list):
         return [as_written(item) for item in value]
-    return Text(value) if isinstance(value, str) and re.search(r"\{[{%#]", value) else value
+    is_template = isinstance(value, str) and re.search(r"\{[{%#]", value.replace(ANY_NAME, ""))
+    return Text(value) if is_template else value
 
 
 def read(text: str) -> dict[str, dict[str, Any]]:
@@ -110,11 +111,35 @@ def new_entry(
     return entries_text(filled(entries, name, public_name), filled(undecided, name, public_name))
 
 
-def entries_text(entries: Services, undecided: Iterable[str]) -> str:
+def entries_text(entries: Services | Mapping[str, Entry], undecided: Iterable[str]) -> str:
     """Return a service and its parts as YAML, with a comment for each thing that the user has to decide."""
-    blocks = [[f"{name}:", *lines(keys)] for name, keys in entries.items()]
-    blocks[0] += [f"{INDENT}# {MARK}: {' '.join(text.split())}" for text in undecided]
+    blocks = [
+        [f"{name}:", *(entry_lines(one) if isinstance(one, Entry) else lines(one))]
+        for name, one in entries.items()
+    ]
+    blocks[0] += [f"{INDENT}# {MARK}: {one_line(text)}" for text in undecided]
     return "".join(f"{line}\n" for block in blocks for line in block)
+
+
+def one_line(text: str) -> str:
+    """Return a text, which can be from any file, so that it can be a comment."""
+    return "".join(letter if letter.isprintable() else "?" for letter in " ".join(text.split()))
+
+
+def entry_lines(entry: Entry) -> Iterator[str]:
+    """Return the lines of an entry. Mappings that people extend, or whose keys have sources, have a line for each."""
+
+    def comment(key: str) -> str:
+        return f"  # {one_line(source)}" if (source := entry.sources.get(key)) else ""
+
+    for key, value in entry.keys.items():
+        is_long = key in ("build", "environment") or (key == "files" and len(value) > 1)
+        if value and (is_long or any(name.startswith(f"{key}.") for name in entry.sources)):
+            yield f"{INDENT}{key}:{comment(key)}"
+            for inner, item in value.items():
+                yield f"{INDENT * 2}{flow(inner)}: {flow(as_written(item))}{comment(f'{key}.{inner}')}"
+        else:
+            yield f"{INDENT}{key}: {flow(as_written(value))}{comment(key)}"
 
 
 def filled(value: Any, service: str, public_name: str = ANY_NAME) -> Any:
