@@ -17,10 +17,10 @@ from typing import Any
 
 from ansible import context
 from ansible.plugins.callback import CallbackBase
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.deployer import deployer
 from ansible_collections.tandem.platform.plugins.plugin_utils.controller import ansible_internals
 from ansible_collections.tandem.platform.plugins.plugin_utils.output import command_log
 from ansible_collections.tandem.platform.plugins.plugin_utils.output.result_writer import ResultWriter
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.deployer import deployer
 
 MOST_HOSTS = 3
 

@@ -13,20 +13,20 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.project_files import read_text
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.build import (
     ReleaseError,
     common_machine,
     make_all,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache, default_folder
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.deployer import commits, deployer
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.inputs import App
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.rollbacks import active, notice
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sandbox import HOW, Sandbox
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.settings import Build, Settings
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.target import Target
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.texts import ENCRYPTED
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.cache import Cache, default_folder
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.deployer import commits, deployer
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.inputs import App
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.isolation.sandbox import HOW, Sandbox
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.rollbacks import active, notice
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.settings import Build, Settings
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.project_files import read_text
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects.target import Target
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects.texts import ENCRYPTED
 from ansible_collections.tandem.platform.plugins.plugin_utils.revisions.build_variables import build_variables
 from ansible_collections.tandem.platform.plugins.plugin_utils.revisions.revision import RevisionError
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import recovery_keys

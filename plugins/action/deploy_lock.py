@@ -20,9 +20,9 @@ from ansible import constants
 
 from ..module_utils.services.deploy_lock import command
 from ..plugin_utils.actions.host_action import HostAction
+from ..plugin_utils.builds.deployer import deployer
 from ..plugin_utils.controller import background
 from ..plugin_utils.controller.version import collection_version
-from ..plugin_utils.releases.deployer import deployer
 
 RENEWAL_SECONDS = 20
 COMMAND_SECONDS = 15

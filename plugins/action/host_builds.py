@@ -17,10 +17,10 @@ from ..module_utils.services import builds
 from ..plugin_utils.actions.bundles import execute_with_bundle
 from ..plugin_utils.actions.host_action import HostAction
 from ..plugin_utils.actions.rendering import render
+from ..plugin_utils.builds.cache import Cache, bundle
+from ..plugin_utils.builds.python.wheel import Wheel, WheelError
+from ..plugin_utils.builds.static import static_files
 from ..plugin_utils.controller.other_plugins import run_action
-from ..plugin_utils.releases import static_files
-from ..plugin_utils.releases.cache import Cache, bundle
-from ..plugin_utils.releases.wheel import Wheel, WheelError
 
 MODULE = "tandem.platform.host_builds"
 

@@ -13,9 +13,9 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils.builds.images import image_locks
+from ..plugin_utils.builds.images.images import ImageError
 from ..plugin_utils.problems import did_you_mean, listing
-from ..plugin_utils.releases import image_locks
-from ..plugin_utils.releases.images import ImageError
 
 SHOWN = len("sha256:") + 12
 NO_TAGS = "No service of the catalog names its image by a tag"

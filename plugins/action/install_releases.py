@@ -15,7 +15,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible_collections.tandem.platform.plugins.plugin_utils.actions.bundles import execute_with_bundle
 from ansible_collections.tandem.platform.plugins.plugin_utils.actions.host_action import HostAction
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache, bundle
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.cache import Cache, bundle
 
 MODULE = "tandem.platform.install_releases"
 

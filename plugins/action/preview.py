@@ -17,15 +17,15 @@ from ansible import constants
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils.builds import build
+from ..plugin_utils.builds.deployer import deployer
+from ..plugin_utils.builds.inputs import App
+from ..plugin_utils.builds.isolation.sandbox import Sandbox, SandboxError
+from ..plugin_utils.builds.sources.boundary import Boundary, BoundaryError
+from ..plugin_utils.builds.sources.branches import BranchError, folder_of
 from ..plugin_utils.controller.other_plugins import secret_lookup
 from ..plugin_utils.derivation.previews import changed, cleaned, ended, service_of
 from ..plugin_utils.model.copies import previews
-from ..plugin_utils.releases import build
-from ..plugin_utils.releases.boundary import Boundary, BoundaryError
-from ..plugin_utils.releases.branches import BranchError, folder_of
-from ..plugin_utils.releases.deployer import deployer
-from ..plugin_utils.releases.inputs import App
-from ..plugin_utils.releases.sandbox import Sandbox, SandboxError
 from ..plugin_utils.secrets import recovery_keys
 from ..plugin_utils.secrets.private_files import files_of
 

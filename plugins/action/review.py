@@ -17,8 +17,8 @@ from ansible.errors import AnsibleActionFail, AnsiblePromptInterrupt, AnsiblePro
 from ansible.plugins.action import ActionBase
 
 from ..filter.service_family import service_family
+from ..plugin_utils.builds.deployer import deployer
 from ..plugin_utils.problems import listing
-from ..plugin_utils.releases.deployer import deployer
 from ..plugin_utils.review import changes, checkouts, record
 from ..plugin_utils.review.findings import CONFIRM, CONFIRM_CHANGE, Finding, Level, lines, needs_confirmation
 from ..plugin_utils.review.record import INVENTORY, Record, Run

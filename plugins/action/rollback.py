@@ -12,9 +12,9 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache, default_folder
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.deployer import deployer
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.rollbacks import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.cache import Cache, default_folder
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.deployer import deployer
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.rollbacks import (
     RollbackError,
     batch,
     select,

@@ -13,8 +13,8 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
+from ..plugin_utils.builds.deployer import deployer
 from ..plugin_utils.controller.other_plugins import secret_lookup
-from ..plugin_utils.releases.deployer import deployer
 from ..plugin_utils.secrets import authority, identity
 from ..plugin_utils.secrets.shared import SharedStore
 from ..plugin_utils.secrets.store import SecretError

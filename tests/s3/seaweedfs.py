@@ -6,8 +6,8 @@ import subprocess
 import time
 from contextlib import ExitStack, contextmanager
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import conda, runtimes
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache, default_folder
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds import conda, runtimes
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.cache import Cache, default_folder
 
 from lab.world import s3
 from tests.support.s3_store import CA, KEY, create_certificate

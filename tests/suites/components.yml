@@ -85,7 +85,7 @@
 - suites: [role-haproxy, services-edges]
   paths: roles/haproxy/* A/{key_id,public_keys}
 - suites: [services-edges]
-  paths: P/components/{nginx,haproxy}.py P/releases/static_sites.py playbooks/plays/{nginx,haproxy}.yml
+  paths: P/components/{nginx,haproxy}.py P/builds/static/static_sites.py playbooks/plays/{nginx,haproxy}.yml
 - suites: [shop-gateway]
   paths: P/model/platform/gateway.py playbooks/api_clients.yml
 - suites: [role-dns, entry-names]
@@ -99,15 +99,15 @@
 - suites: [services-images]
   paths: >-
     roles/service/{files/{start_image.py,tandem-ports@.service},templates/image.j2} M/{services/layers.py,socket_hooks/*}
-    P/releases/{images,image_*,dockerfiles}.py P/revisions/images.py A/image_lock playbooks/pull.yml
+    P/builds/images/* P/revisions/images.py A/image_lock playbooks/pull.yml
 - suites: [operations-rollbacks]
   paths: >-
-    roles/service/tasks/{canary*,rollback.yml} M/services/{canary,rollback_order,history}.py P/releases/rollbacks.py
+    roles/service/tasks/{canary*,rollback.yml} M/services/{canary,rollback_order,history}.py P/builds/rollbacks.py
     A/{rollback,canary_results,service_traffic,release_history} playbooks/{rollback.yml,deploy.yml,tasks/canary*}
 - suites: [users-builds]
   paths: >-
-    roles/service/tasks/build.yml M/services/{builds,build_sandbox}.py P/releases/{sdists,runtimes,conda,static_files}.py
-    A/{host_builds,service_builds}
+    roles/service/tasks/build.yml M/services/{builds,build_sandbox}.py
+    P/builds/{python/sdists,runtimes,conda,static/static_files}.py A/{host_builds,service_builds}
 - suites: [users-compose]
   paths: >-
     M/services/volume_import.py A/{volume_import,volume_archive} playbooks/{import_volume,add_secrets,tasks/import_volume}.yml
@@ -129,9 +129,9 @@
 - suites: [operations-new-service]
   paths: P/components/services.py P/views/{services,releases}.py P/secrets/service_secrets.py A/service_secret
 - suites: [services-programs]
-  paths: P/releases/{programs,node_*,npm}.py P/releases/guards/npm.cjs
+  paths: P/builds/{programs.py,node/node_*,node/npm*}
 - suites: []
-  paths: P/releases/* A/build_releases playbooks/plays/build.yml
+  paths: P/{builds,projects}/* A/build_releases playbooks/plays/build.yml
 
 # Metrics, logs and alerts
 - suites: []

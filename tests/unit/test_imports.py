@@ -52,3 +52,17 @@ def test_no_circles(folder):
         for name, used in packages.items()
     }
     list(TopologicalSorter(inner).static_order())
+
+
+@pytest.mark.parametrize(
+    ("package", "allowed"), [("projects", set()), ("model", {"controller", "problems", "projects"})]
+)
+def test_reading_what_users_write_needs_nothing_that_builds_or_deploys(package, allowed):
+    used = {
+        one.split(".")[1]
+        for name, path in modules("plugins/plugin_utils").items()
+        if name.startswith(f"plugin_utils.{package}.")
+        for one in imported(name, path)
+        if one.startswith("plugin_utils.")
+    }
+    assert used - {package} == allowed

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Protocol
 
-from ..releases.texts import ENCRYPTED
+from ..projects.texts import ENCRYPTED
 
 
 def read_text(path: str, read: Callable[[str], str]) -> str:

@@ -9,8 +9,8 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from ..releases import git
-from ..releases.deployer import repository_of
+from ..builds.deployer import repository_of
+from ..builds.sources import git
 
 # `id`; `time` of the commit, in seconds of time.time(); `dirty`: tracked files are changed.
 Commit = Mapping[str, Any]

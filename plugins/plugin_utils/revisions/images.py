@@ -14,7 +14,7 @@ from pathlib import Path, PurePosixPath
 from typing import Any
 
 from ...module_utils.services import layers
-from ..releases.images import PLAIN_FOLDER
+from ..builds.images.images import PLAIN_FOLDER
 
 HOST = f"/{layers.HOST}"
 # The folder of a machine's libraries in Debian, and the loader in it.

@@ -20,11 +20,11 @@ from typing import Any
 from ...module_utils.services import programs
 from ...module_utils.services.command import exec_word
 from ...module_utils.services.environment_files import environment_text
+from ..builds.runtimes import SYSTEM_CERTIFICATES
 from ..model.environment.database_references import with_database
 from ..model.environment.env_files import no_variables, read_env_file
 from ..model.environment.environments import combined, fixed, with_secrets, without_unknown_secrets
 from ..model.environment.references import Lookup
-from ..releases.runtimes import SYSTEM_CERTIFICATES
 from . import images, supervised, timers
 from .header_limits import header_limits
 

@@ -55,7 +55,7 @@ def release_settings(name: str, catalog: Catalog, platform: Platform) -> dict[st
 
 
 def private_files(name: str, catalog: Catalog, platform: Platform) -> dict[str, Any]:
-    """Return the files of the platform, which a service's release must not have (releases/private_files.py)."""
+    """Return the files of the platform, which a service's release must not have (builds/sources/private_files.py)."""
     entries, own = catalog.services.values(), catalog.processes(name).values()
     databases = [entry.database for entry in entries if entry.database]
     builds = [entry.build for entry in entries if entry.build]

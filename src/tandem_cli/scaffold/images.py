@@ -7,7 +7,7 @@ import re
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.images import ALWAYS_WRITABLE
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.images.images import ALWAYS_WRITABLE
 
 from tandem_cli.scaffold.application import SERVICE, Application, label, source_files, source_text
 from tandem_cli.scaffold.dockerfile import Stage, program, read_stage

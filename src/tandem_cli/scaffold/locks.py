@@ -8,10 +8,10 @@ import sysconfig
 from pathlib import Path
 
 import click
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import uv
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.locking import lock_advice
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sandbox import Sandbox
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.tool_output import cause
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.isolation.sandbox import Sandbox
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.isolation.tool_output import cause
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.python import uv
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects.lock_commands import lock_advice
 
 from tandem_cli.scaffold.application import NotReady
 

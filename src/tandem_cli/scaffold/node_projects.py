@@ -9,11 +9,11 @@ import shlex
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import asked as asked_versions
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.inputs import reader
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.layout import NODE_LOCKS, OTHER_LOCKS
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.runtimes import DEBIAN
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.texts import read_text
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.inputs import reader
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.runtimes import DEBIAN
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects import asked_versions
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects.layout import NODE_LOCKS, OTHER_LOCKS
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects.texts import read_text
 
 from tandem_cli.scaffold.application import Application, NotReady, label, source_files, source_text
 from tandem_cli.scaffold.processes import Processes, command_of, one_command, read_processes

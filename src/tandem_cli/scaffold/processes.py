@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.texts import read_text
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects.texts import read_text
 
 from tandem_cli.scaffold.application import label
 

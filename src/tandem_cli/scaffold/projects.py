@@ -9,13 +9,13 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import (
-    files,
-    server_code,
-    sources,
-    texts,
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.sources import folders
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.static import server_code
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects import texts
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects.layout import (
+    build_script,
+    is_python_project,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.layout import is_python_project
 
 from tandem_cli.scaffold.application import Application, NotReady, label
 from tandem_cli.scaffold.images import DOCKERFILE, is_image, read_image
@@ -40,8 +40,8 @@ def read_application(path: Path, groups: Sequence[str] | None = None) -> Applica
 
 def refuse_server_code(site: Path) -> None:
     """Raise `NotReady` if a static site would publish code for a server. Deployments also check what it builds."""
-    is_built = bool(files.build_script(texts.read_text(site / "package.json")))
-    names = [name for name in sources.read_site(site) if not is_built or name.startswith(COPIED)]
+    is_built = bool(build_script(texts.read_text(site / "package.json")))
+    names = [name for name in folders.read_site(site) if not is_built or name.startswith(COPIED)]
     if found := server_code.in_folder(site, names):
         problem = server_code.PROBLEM.format(names=found)
         raise NotReady(
@@ -73,7 +73,7 @@ def read_project(path: Path, groups: Sequence[str] | None) -> Application:
 
 def needs_image(folder: Path) -> bool:
     """Return whether a folder with pages also has server code, and a Dockerfile to run it."""
-    return (folder / DOCKERFILE).is_file() and bool(server_code.in_folder(folder, sources.read_site(folder)))
+    return (folder / DOCKERFILE).is_file() and bool(server_code.in_folder(folder, folders.read_site(folder)))
 
 
 def no_project(path: Path) -> NotReady:

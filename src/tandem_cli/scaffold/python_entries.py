@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.texts import read_text
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects.texts import read_text
 
 from tandem_cli.scaffold import django_projects, variables
 from tandem_cli.scaffold.application import SERVICE, Application, NotReady, source_files, source_text

@@ -11,12 +11,11 @@ from dataclasses import replace
 from importlib import metadata
 from pathlib import Path
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import asked as asked_versions
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import locking
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.inputs import reader
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sources import read_project
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.target import Target
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.texts import read_text
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.inputs import reader
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.sources.folders import read_project
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects import asked_versions, lock_commands
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects.target import Target
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects.texts import read_text
 
 from tandem_cli.scaffold import node_projects
 from tandem_cli.scaffold.application import Application, NotLocked, NotReady, label
@@ -36,10 +35,10 @@ def read_folder(folder: Path, groups: Sequence[str] | None = None) -> Applicatio
     about = project.get("project") or project.get("tool", {}).get("poetry", {})
     read = reader(folder)
     names = {path.name for path in folder.iterdir()}
-    lock = folder / locking.lock_file(names, read)
+    lock = folder / lock_commands.lock_file(names, read)
     sources = [
         folder / name
-        for name in ("pyproject.toml", *locking.REQUIREMENTS, "Pipfile", "setup.cfg", "setup.py")
+        for name in ("pyproject.toml", *lock_commands.REQUIREMENTS, "Pipfile", "setup.cfg", "setup.py")
     ]
     sources = [source for source in sources if source.exists()]
     if not lock.exists() and not sources:
@@ -50,7 +49,7 @@ def read_folder(folder: Path, groups: Sequence[str] | None = None) -> Applicatio
     found, missing = describe(label(str(about.get("name", folder.resolve().name)), "app"), folder, code)
     asked = asked_versions.python(read)
     version = asked.version if asked else Target.python
-    command = locking.lock_command(str(folder), names, read, version, missing, groups)
+    command = lock_commands.lock_command(str(folder), names, read, version, missing, groups)
     if not lock.exists() or groups is not None:
         is_private = any("git+" in with_included(source) for source in sources)  # may need the user's keys
         if "uv pip compile" in command and (is_private or "setup.py" in command or command.startswith("cd ")):
@@ -82,7 +81,7 @@ def read_wheel(wheel: Path) -> Application:
     if missing or not lock.exists():
         requirements = shlex.join([str(wheel.absolute()), *missing])
         python = Target.python
-        command = locking.MAKE_LOCK.format(python=python, source="-", lock=shlex.quote(str(lock)))
+        command = lock_commands.MAKE_LOCK.format(python=python, source="-", lock=shlex.quote(str(lock)))
         raise NotReady(f"Lock its dependencies: printf '%s\\n' {requirements} | {command}")
     return found
 

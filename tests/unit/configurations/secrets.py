@@ -7,7 +7,7 @@ import ipaddress
 import json
 from base64 import b64decode
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.images import settings
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.images.images import settings
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets.store import PUBLIC
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization

@@ -6,9 +6,9 @@ from functools import partial
 from http.server import HTTPServer, SimpleHTTPRequestHandler
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import branches
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.branches import BranchError
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sandbox import Sandbox
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.isolation.sandbox import Sandbox
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.sources import branches
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.sources.branches import BranchError
 
 NAMES = ["feature/cart", "корзина", "$(touch${IFS}hacked)", "{{x}}", "-x", "a;b", "--upload-pack=touch"]
 

@@ -3,7 +3,7 @@
 import json
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import asked
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects import asked_versions
 
 
 @pytest.mark.parametrize(
@@ -24,7 +24,7 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.releases import as
     ],
 )
 def test_python(files, version):
-    found = asked.python(files.get)
+    found = asked_versions.python(files.get)
     assert (found and found.version) == version
 
 
@@ -43,9 +43,12 @@ def test_python(files, version):
     ],
 )
 def test_engines(wanted, version):
-    assert asked.node({"package.json": json.dumps({"engines": {"node": wanted}})}.get).version == version
+    assert (
+        asked_versions.node({"package.json": json.dumps({"engines": {"node": wanted}})}.get).version
+        == version
+    )
 
 
 @pytest.mark.parametrize(("text", "version"), [("v22.3.0\r\n", "22"), ("lts/jod", "22"), ("lts/*", "24")])
 def test_nvmrc(text, version):
-    assert asked.node({".nvmrc": text}.get) == (version, ".nvmrc")
+    assert asked_versions.node({".nvmrc": text}.get) == (version, ".nvmrc")

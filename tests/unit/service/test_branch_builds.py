@@ -11,17 +11,17 @@ import zipfile
 from pathlib import Path
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import pip
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.branches import folder_of
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.build import (
     App,
     ReleaseError,
     make_all,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.deployer import commits
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sandbox import Sandbox
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.target import Target
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.cache import Cache
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.deployer import commits
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.isolation.sandbox import Sandbox
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.python import pip
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.sources.branches import folder_of
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects.target import Target
 
 from tests.support.branches import PRIVATE, commit, git, node_project, running_registry, write
 

@@ -4,7 +4,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import build_inputs
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.isolation import user_environment
 
 
 @pytest.fixture
@@ -24,7 +24,7 @@ def write(home, *names):
 
 
 def seen(home, *reads):
-    return [str(path.relative_to(home)) for path in build_inputs.paths(home, reads)]
+    return [str(path.relative_to(home)) for path in user_environment.paths(home, reads)]
 
 
 @pytest.mark.parametrize(
@@ -61,9 +61,9 @@ def test_what_the_platform_allows(home):
 def test_a_failed_build_says_what_it_could_not_read(home, monkeypatch):
     write(home, "seen/a", "settings.json")
     monkeypatch.setenv("MAPS_KEY", "secret")
-    monkeypatch.setattr(build_inputs.tempfile, "gettempdir", lambda: "/var/tmp")
+    monkeypatch.setattr(user_environment.tempfile, "gettempdir", lambda: "/var/tmp")
     paths = f"'{home}/settings.json', {Path.home()}/seen/a {home}/missing"
     output = f"Error: MAPS_KEY is not set, PATH is\nENOENT: {paths}"
-    found = build_inputs.advice(output, home, ["~/seen"])
+    found = user_environment.advice(output, home, ["~/seen"])
     assert found.endswith("platform_build_reads: [~/seen, MAPS_KEY, ~/settings.json]")
-    assert not build_inputs.advice("SyntaxError", home, [])
+    assert not user_environment.advice("SyntaxError", home, [])

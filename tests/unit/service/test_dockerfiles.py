@@ -8,14 +8,14 @@ import tarfile
 from pathlib import Path
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import dockerfiles
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.build import (
     App,
     ReleaseError,
     make_all,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.dockerfiles import Dockerfile
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.cache import Cache
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.images import dockerfiles
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.images.dockerfiles import Dockerfile
 
 NAMES = (
     *("Dockerfile", ".dockerignore", "app.rb", "log/.keep", "log/development.log", "node_modules/a/b.js"),

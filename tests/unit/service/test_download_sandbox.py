@@ -13,12 +13,13 @@ from pathlib import Path
 
 import pytest
 from ansible import constants
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import git as own_git
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import node_tools, npm, pip, uv
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.lock import Commit, Pin
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sandbox import Sandbox
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.target import Target
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.cache import Cache
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.isolation.sandbox import Sandbox
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.node import node_tools, npm
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.python import pip, uv
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.sources import git as own_git
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects.requirements_lock import Commit, Pin
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects.target import Target
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import recovery_keys
 
 from tests.support.branches import commit, node_project, running_registry, write

@@ -9,15 +9,15 @@ from pathlib import Path
 import pytest
 from ansible_collections.tandem.platform.plugins.module_utils.services import builds, releases
 from ansible_collections.tandem.platform.plugins.module_utils.services.build_sandbox import Done
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import static_files
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.build import (
     App,
     ReleaseError,
     make_all,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache, bundle
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.settings import Build, Settings
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.wheel import Wheel, digest_of
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.cache import Cache, bundle
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.python.wheel import Wheel, digest_of
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.settings import Build, Settings
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.static import static_files
 
 from tests.support.projects import COMPILED, PURE, sdist, write
 

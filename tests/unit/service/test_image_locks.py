@@ -10,14 +10,14 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import image_locks
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.build import (
     App,
     ReleaseError,
     make_all,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.images import ImageError
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.cache import Cache
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.images import image_locks
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.images.images import ImageError
 
 from tests.support import images
 

@@ -12,13 +12,13 @@ import jinja2
 import pytest
 from ansible_collections.tandem.platform.plugins.module_utils.services import command
 from ansible_collections.tandem.platform.plugins.module_utils.services import releases as service_releases
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import images
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.build import (
     App,
     ReleaseError,
     make_all,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache, bundle
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.cache import Cache, bundle
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.images import images
 from ansible_collections.tandem.platform.plugins.plugin_utils.revisions import images as revision_images
 
 from tests.support import images as made

@@ -18,7 +18,7 @@ from ansible_collections.tandem.platform.plugins.module_utils.services.releases 
     require_python,
     superfluous,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache, bundle
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.cache import Cache, bundle
 
 
 @pytest.fixture

@@ -3,7 +3,7 @@
 import tomllib
 from pathlib import Path
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sources import read_project
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.sources.folders import read_project
 from packaging.requirements import Requirement
 
 ROOT = Path(__file__).resolve().parents[3]

@@ -1,14 +1,16 @@
 """The code for builds starts processes and opens addresses only in the sandbox."""
 
 import ast
+import re
 from pathlib import Path
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import children
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.images import image_tools
 
 ROOT = Path(__file__).resolve().parents[3]
 FILES = [
-    *sorted((ROOT / "plugins/plugin_utils/releases").rglob("*.py")),
+    *sorted((ROOT / "plugins/plugin_utils/builds").rglob("*.py")),
+    *sorted((ROOT / "plugins/plugin_utils/projects").rglob("*.py")),
     *(ROOT / f"plugins/action/{name}.py" for name in ("build_releases", "preview")),
     ROOT / "src/tandem_cli/scaffold/locks.py",
 ]
@@ -16,8 +18,9 @@ WAYS = (
     *("subprocess.", "os.system", "os.popen", "os.exec", "os.spawn", "os.posix_spawn", "os.fork", "pty."),
     *("multiprocessing", "concurrent.futures.Process", "asyncio.", "ctypes", "runpy", "ensurepip", "pip."),
     *("urllib.request", "http.", "ftplib", "socket.", "ssl.", "requests", "urllib3", "httpx"),
-    *("ansible.module_utils.urls", "upstream.download", "os.path.expandvars", "children."),
+    *("ansible.module_utils.urls", "upstream.download", "os.path.expandvars", "image_tools."),
 )
+OWN_FOLDERS = re.compile(r"^(.*\bbuilds\.)?((python|images)\.(?=[a-z_]+(\.|$)))?")
 HARMLESS = {
     *(f"subprocess.{name}" for name in ("CompletedProcess", "TimeoutExpired", "PIPE", "STDOUT", "DEVNULL")),
     "socket.gethostname",
@@ -25,11 +28,11 @@ HARMLESS = {
 ALLOWED = {
     "sandbox.py": ("subprocess.run",),
     # Tools for images, which need namespaces or an engine of their own.
-    "children.py": ("subprocess.run",),
-    "images.py": ("children.",),
-    "image_builds.py": ("children.",),
+    "image_tools.py": ("subprocess.run",),
+    "images.py": ("image_tools.",),
+    "image_builds.py": ("image_tools.",),
     # Programs that run in the sandbox.
-    "indexes.py": ("urllib.request", "ssl."),
+    "sdist_download.py": ("urllib.request", "ssl."),
     "conda.py": ("asyncio.",),
 }
 
@@ -42,8 +45,10 @@ def used(text):
         for one in node.names if isinstance(node, ast.Import | ast.ImportFrom) else ():
             if isinstance(node, ast.ImportFrom):
                 full = f"{node.module}.{one.name}" if node.module else one.name
-                is_own = full.split(".")[0] == "pip" and node.level
-                names[one.asname or one.name] = "own" if is_own else full.rpartition("releases.")[2]
+                if node.level or "plugin_utils." in full:
+                    full = OWN_FOLDERS.sub("", full)
+                    full = "own" if full.split(".")[0] == "pip" else full
+                names[one.asname or one.name] = full
             else:
                 names[one.asname or one.name.split(".")[0]] = (
                     one.name if one.asname else one.name.split(".")[0]
@@ -68,7 +73,7 @@ def test_programs_for_the_sandbox_are_not_imported():
     assert not [
         file.name
         for file in FILES
-        if any(name.split(".")[0] in ("indexes", "conda") for name in used(file.read_text()))
+        if any(name.split(".")[0] in ("sdist_download", "conda") for name in used(file.read_text()))
     ]
 
 
@@ -78,7 +83,8 @@ def test_programs_for_the_sandbox_are_not_imported():
         "import subprocess as s\ns.Popen(['npm'])",
         "from os import system",
         "import urllib.request\nurllib.request.urlopen(url)",
-        "from . import children\nchildren.run(['docker'])",
+        "from . import image_tools\nimage_tools.run(['docker'])",
+        "from ..images.image_tools import run",
         "from ..upstream.download import fetch",
     ],
 )
@@ -89,10 +95,10 @@ def test_another_way_is_found(text):
 @pytest.mark.parametrize("program", ["pip", "uv", "npm", "pnpm", "git", "/bin/sh", "env", "./docker"])
 def test_the_exception_is_only_for_tools_for_images(program):
     with pytest.raises(ValueError, match="must run in the sandbox"):
-        children.run([program, "--version"])
+        image_tools.run([program, "--version"])
 
 
 @pytest.mark.parametrize("option", [{"executable": "git"}, {"shell": True}])
 def test_no_option_starts_another_program(option):
     with pytest.raises(ValueError, match="must run in the sandbox"):
-        children.run(["skopeo"], **option)
+        image_tools.run(["skopeo"], **option)

@@ -3,8 +3,12 @@
 import zipfile
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import backend, packaging_hooks, pip
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sandbox import Sandbox
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.isolation.sandbox import Sandbox
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.python import (
+    backend,
+    packaging_hooks,
+    pip,
+)
 
 PROJECT = '[project]\nname = "shop"\nversion = "1.0"\ndescription = ""\n'
 SYSTEMS = {

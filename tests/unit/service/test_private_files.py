@@ -8,12 +8,12 @@ import zipfile
 from pathlib import Path
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import dockerfiles
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build import ReleaseError, make_all
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.inputs import App, read_inputs
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.settings import Settings
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.wheel import Wheel
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.build import ReleaseError, make_all
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.cache import Cache
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.images import dockerfiles
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.inputs import App, read_inputs
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.python.wheel import Wheel
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.settings import Settings
 
 CUSTOM = b"PGDMP\x01\x10\x00 dummy rows"
 ROWS = b"INSERT INTO users VALUES ('dummy');\n"

@@ -4,14 +4,14 @@ import hashlib
 import tarfile
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import build as releases
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.assets import AssetsError, pack
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds import build as releases
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.build import (
     App,
     ReleaseError,
     make_all,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.cache import Cache
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.node.assets import AssetsError, pack
 
 NPM = """#!/bin/sh -e
 echo "$PWD $*" >> {log}

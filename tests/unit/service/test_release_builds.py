@@ -6,15 +6,15 @@ import zipfile
 from pathlib import Path
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import npm
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.build import (
     App,
     ReleaseError,
     make_all,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sandbox import Sandbox
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.wheel import Wheel
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.cache import Cache
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.isolation.sandbox import Sandbox
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.node import npm
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.python.wheel import Wheel
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import recovery_keys
 
 PROJECT = """

@@ -7,30 +7,33 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.tandem.platform.plugins.filter.service_machines import service_machines
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import build as releases
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds import build as releases
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.build import (
     App,
     ReleaseError,
     common_machine,
     make_all,
     read_inputs,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.left_out import left_out
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.lock import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.cache import Cache
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.isolation.tool_output import cause
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.python.missing_files import left_out
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.python.wheel import Wheel
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.sources.folders import (
+    read_node,
+    read_project,
+)
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects.lock_commands import (
+    lock_advice,
+    lock_command,
+)
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects.requirements_lock import (
     Commit,
     LockError,
     local_folders,
     parse_lock,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.locking import (
-    lock_advice,
-    lock_command,
-)
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sources import read_node, read_project
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.target import Target
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.tool_output import cause
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.wheel import Wheel
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects.target import Target
 
 PACKAGE = '[project]\nname = "shop"\nversion = "1"\n'
 HATCH = f'{PACKAGE}[build-system]\nrequires = ["hatchling"]\nbuild-backend = "hatchling.build"\n'

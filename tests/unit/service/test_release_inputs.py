@@ -3,14 +3,17 @@
 from pathlib import Path
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.lock import LockError, parse_lock
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sources import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.sources.folders import (
     SourceError,
     copy_files,
     read_project,
     with_local,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.target import Target
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects.requirements_lock import (
+    LockError,
+    parse_lock,
+)
+from ansible_collections.tandem.platform.plugins.plugin_utils.projects.target import Target
 
 TARGET = Target()
 DIGEST = "a" * 64

@@ -8,13 +8,13 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.tandem.platform.plugins.module_utils.services import releases as on_host
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.build import (
     App,
     ReleaseError,
     make_all,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache, bundle
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.programs import not_compiled, pack
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.cache import Cache, bundle
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.programs import not_compiled, pack
 
 NPM = """#!/bin/sh -e
 echo "$*" >> {log}

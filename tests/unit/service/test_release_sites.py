@@ -5,13 +5,13 @@ import tarfile
 from pathlib import Path
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.build import (
     App,
     ReleaseError,
     make_all,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.sandbox import Sandbox
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.cache import Cache
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.isolation.sandbox import Sandbox
 
 from tests.support.projects import write
 

@@ -6,13 +6,13 @@ import shutil
 from pathlib import Path
 
 import pytest
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import build as releases
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.build import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds import build as releases
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.build import (
     App,
     ReleaseError,
     make_all,
 )
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.cache import Cache, default_folder
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.cache import Cache, default_folder
 
 
 class Pip:

@@ -13,7 +13,7 @@ from ansible_collections.tandem.platform.plugins.action.static_files import for_
 from ansible_collections.tandem.platform.plugins.filter.release_table import release_table
 from ansible_collections.tandem.platform.plugins.module_utils.edge import static_sets
 from ansible_collections.tandem.platform.plugins.module_utils.services import cleanup, history, host, releases
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.rollbacks import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.rollbacks import (
     RollbackError,
     active,
     select,

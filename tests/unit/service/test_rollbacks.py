@@ -8,8 +8,8 @@ import time
 import pytest
 from ansible_collections.tandem.platform.plugins.filter.release_table import release_table
 from ansible_collections.tandem.platform.plugins.module_utils.services import history
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases import deployer
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.rollbacks import (
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds import deployer
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.rollbacks import (
     RollbackError,
     active,
     batch,

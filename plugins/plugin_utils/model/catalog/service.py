@@ -10,7 +10,7 @@ from typing import Annotated, Any, Literal, NamedTuple
 
 from pydantic import BeforeValidator, Field, field_validator
 
-from ...releases.target import Target
+from ...projects.target import Target
 from .. import names
 from ..schema import NetworkText, Strict, wrong
 from . import schedules

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 from ...problems import Report, shown
-from ...releases.layout import (
+from ...projects.layout import (
     BY_IMAGE,
     NODE_LOCKS,
     OTHER_LOCKS,
@@ -19,8 +19,8 @@ from ...releases.layout import (
     is_python_project,
     runs_on_node,
 )
-from ...releases.locking import LOCK_NAME, lock_command, lock_file
-from ...releases.texts import decoded
+from ...projects.lock_commands import LOCK_NAME, lock_command, lock_file
+from ...projects.texts import decoded
 from ..catalog.service import PYTHON, Service
 from ..project_files import ProjectFiles
 

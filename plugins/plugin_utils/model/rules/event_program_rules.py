@@ -8,8 +8,8 @@ import posixpath
 import re
 
 from ...problems import Report, listing, shown
-from ...releases.layout import is_python_project, runs_on_node
-from ...releases.locking import lock_file
+from ...projects.layout import is_python_project, runs_on_node
+from ...projects.lock_commands import lock_file
 from ..catalog.entries import Catalog
 from ..catalog.service import Service, source_kind
 from ..catalog.service_names import broker_secret

@@ -9,7 +9,7 @@ from functools import partial
 
 from ....module_utils.postgres import dumps
 from ...problems import Report, did_you_mean, shown
-from ...releases.locking import MAKE_LOCK
+from ...projects.lock_commands import MAKE_LOCK
 from ..catalog.entries import Catalog
 from ..catalog.service import PYTHON, Service, source_kind
 from ..catalog.service_names import owner_role

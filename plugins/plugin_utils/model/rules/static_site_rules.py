@@ -9,9 +9,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...problems import Report, Where, shown
-from ...releases.files import build_script
-from ...releases.layout import NODE_LOCKS
-from ...releases.static_sites import START
+from ...projects.layout import NODE_LOCKS, START_PAGE, build_script
 from ..catalog.service import KEYS, Service, source_kind
 from ..project_files import ProjectFiles
 
@@ -44,12 +42,12 @@ def check_site_folder(where: str, app: str, folder: str, files: ProjectFiles, re
         report.refuse(
             where,
             f"{shown(app)} is no folder with files",
-            f"name the folder with {START}, or the site's project",
+            f"name the folder with {START_PAGE}, or the site's project",
         )
     elif not build_script(files.text(posixpath.join(folder, "package.json")) or ""):
-        if START not in names:
-            fix = f"name the folder with {START}, or a project whose package.json has a script `build`"
-            report.refuse(where, f"{shown(app)} has no {START}", fix)
+        if START_PAGE not in names:
+            fix = f"name the folder with {START_PAGE}, or a project whose package.json has a script `build`"
+            report.refuse(where, f"{shown(app)} has no {START_PAGE}", fix)
     elif not NODE_LOCKS.keys() & set(names):
         fix = f"run  npm install --package-lock-only --prefix {folder}"
         report.refuse(where, f"{shown(app)} has no package-lock.json", fix)

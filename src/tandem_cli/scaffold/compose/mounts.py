@@ -8,8 +8,8 @@ from dataclasses import dataclass, field
 from itertools import islice
 from pathlib import Path, PurePosixPath
 
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.images.images import ALWAYS_WRITABLE
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.image_values import is_mounted
-from ansible_collections.tandem.platform.plugins.plugin_utils.releases.images import ALWAYS_WRITABLE
 
 from tandem_cli.scaffold import images
 from tandem_cli.scaffold.application import source_files
