@@ -146,7 +146,7 @@ upgrade: setup packages ## Deploy an earlier version on a new lab (DEPLOYED=8382
 	@$(PYTEST) tests/upgrade -v -s $(if $(DEPLOYED),--deployed $(DEPLOYED)) $(if $(TESTS),-k '$(subst $(space), or ,$(strip $(TESTS)))')
 
 .PHONY: bench
-bench: setup ## Measure deployments and the idle lab and print a table; some rows with ROWS="second release status idle"; beside an earlier version with DEPLOYED=99bccd7d
+bench: setup ## Measure deployments and the idle lab and print a table; some rows with ROWS="release idle" or ROWS=daily; beside an earlier version with DEPLOYED=99bccd7d
 	@$(VENV)/python -m tests.bench $(if $(DEPLOYED),--deployed $(DEPLOYED)) $(ROWS)
 
 .PHONY: bench-web

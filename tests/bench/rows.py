@@ -2,62 +2,43 @@
 
 from __future__ import annotations
 
-import http.client
-import json
-import shutil
-import ssl
-import tempfile
+import statistics
 import threading
 import time
-from collections.abc import Callable
-from pathlib import Path
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, replace
 
 from tests.bench import idle
 from tests.bench.subject import Subject
 from tests.support.console import chromium, console
 from tests.support.playbook import ROOT, observed
 
+ROUNDS = 3
 IDLE_SECONDS = 60
 BOOT_SECONDS = 600
 DELAY_MILLISECONDS = 80
 CONSOLE = "`tandem console`: the overview; with all states; a dashboard after that"
 
-Figures = dict[str, str]
+
+@dataclass(frozen=True)
+class Figure:
+    """A number that can be compared with that of another version, and how the table shows it."""
+
+    value: float
+    text: str
+
+    def __str__(self) -> str:
+        return self.text
 
 
-class Example:
-    """What the lab runs: the shop, or on a single host the Flask example with one instance."""
+Figures = Mapping[str, Figure | str]
 
-    def __init__(self, subject: Subject) -> None:
-        if len(subject.hosts) == 1:
-            self.service, self.pages, self.entry = "notes", ["/notes/"], {"instances": 1}
-            self.folder, self.app, self.source = "examples", "flask", "notes.py"
-        else:
-            # The page alone is there before the database.
-            self.service, self.pages, self.entry = "products", ["/en/shop/", "/products/?size=1"], {}
-            self.folder, self.app, self.source = "apps", "products", "src/products/__init__.py"
-        self._name = subject.lab.env()["public_names"][0]
 
-    def changed(self, **keys: object) -> tuple[str, str]:
-        """Return the option that changes keys of the service's entry."""
-        return "-e", json.dumps({"services_override": {self.service: {**self.entry, **keys}}})
-
-    def answers(self, address: str) -> bool:
-        """Tell whether an edge answers requests for the pages."""
-        # The authority may not exist yet, and only the time counts here.
-        connection = http.client.HTTPSConnection(address, timeout=5, context=ssl._create_unverified_context())
-        try:
-            for path in self.pages:
-                connection.request("GET", path, headers={"Host": self._name})
-                answer = connection.getresponse()
-                answer.read()
-                if answer.status != http.client.OK:
-                    return False
-        except (OSError, http.client.HTTPException):
-            return False
-        finally:
-            connection.close()
-        return True
+def median(runs: Iterable[tuple[float, str]]) -> Figure:
+    """Return the median of the seconds of some commands, with all of them in the text."""
+    seconds = [taken for taken, _ in runs]
+    middle = statistics.median(seconds)
+    return Figure(middle, f"{middle:.2f} s ({', '.join(f'{taken:.2f}' for taken in seconds)})")
 
 
 def bare(subject: Subject) -> Figures:
@@ -70,7 +51,7 @@ def bare(subject: Subject) -> Figures:
 
 def new_lab(subject: Subject) -> Figures:
     """What `make lab` does with fresh disks, and after how long the example answers."""
-    example, edge = Example(subject), subject.lab.env()["edges"][0]
+    example, edge = subject.example, subject.lab.env()["edges"][0]
     subject.lab.down()
     subject.lab.clean()
     started, answered, ended = time.monotonic(), [], threading.Event()
@@ -105,29 +86,41 @@ def second(subject: Subject) -> Figures:
 def counts(subject: Subject) -> Figures:
     """What a deployment that changes nothing costs on every machine."""
     subject.tandem("deploy")
-    run = subject.version.play("site", "-vvv")
+    run = subject.version.play("site", "-vvv", *subject.example.options())
     return {"unchanged: forks; most requests to one host": f"{run.forks}; {max(run.requests.values())}"}
 
 
 def variable(subject: Subject) -> Figures:
     """`tandem deploy` after a change of one variable of a service."""
-    changed = Example(subject).changed(environment={"MEASURED_AT": str(time.time())})
+    changed = subject.example.options(environment={"MEASURED_AT": str(time.time())})
     return {"`tandem deploy` after a changed variable": f"{subject.tandem('deploy', *changed)[0]:.0f} s"}
 
 
 def release(subject: Subject) -> Figures:
-    """`tandem deploy SERVICE` after a change of its source. The next `site.yml` restores the original release."""
-    example = Example(subject)
-    if example.entry:
-        subject.tandem("deploy", *example.changed())
-    with tempfile.TemporaryDirectory() as folder:
-        copy = Path(folder, example.folder)
-        ignored = shutil.ignore_patterns(".venv", "__pycache__", ".cache")
-        shutil.copytree(subject.version.checkout / example.folder, copy, ignore=ignored)
-        source = copy / example.app / example.source
-        source.write_text(f"{source.read_text()}\n# Release of {time.time()}\n")
-        seconds, _ = subject.tandem("deploy", example.service, *example.changed(app=str(copy / example.app)))
-    return {"release of one changed service": f"{seconds:.0f} s"}
+    """`tandem deploy SERVICE` after a change of its source, and the way back."""
+    example, releases, rollbacks = subject.example, [], []
+    with example.asked():
+        for _ in range(ROUNDS):
+            example.change()
+            releases.append(subject.tandem("deploy", example.service))
+            rollbacks.append(subject.tandem("rollback", example.service))
+    return {"release of a changed line": median(releases), "rollback": median(rollbacks)}
+
+
+def changed(subject: Subject) -> Figures:
+    """`tandem deploy` of everything after a change of one service's source, and the two runs after it."""
+    runs: dict[str, list[tuple[float, str]]] = {
+        "after a changed line": [],
+        "the next one": [],
+        "unchanged": [],
+    }
+    subject.tandem("deploy")  # sections that the run before has changed get their records
+    with subject.example.asked():
+        for _ in range(ROUNDS):
+            subject.example.change()
+            for found in runs.values():
+                found.append(subject.tandem("deploy"))
+    return {f"`tandem deploy` of everything, {title}": median(found) for title, found in runs.items()}
 
 
 def delay(subject: Subject) -> Figures:
@@ -139,10 +132,23 @@ def delay(subject: Subject) -> Figures:
 
 def status(subject: Subject) -> Figures:
     """The commands that only read."""
-    # It also fails while alerts fire.
-    runs = [subject.tandem("status", accepted=(0, 2))]
-    runs += [subject.tandem(verb, Example(subject).service) for verb in ("ps", "logs")]
-    return {"`tandem status`, `ps`, `logs`": f"{', '.join(f'{seconds:.1f}' for seconds, _ in runs)} s"}
+    service = subject.example.service
+    # `status` also fails while alerts fire.
+    commands = {"ps": ([service], [0]), "logs": ([service], [0]), "status": ([], [0, 2])}
+    return {
+        f"`tandem {name}`": median(subject.tandem(name, *words, accepted=codes) for _ in range(ROUNDS))
+        for name, (words, codes) in commands.items()
+    }
+
+
+def help_texts(subject: Subject) -> Figures:
+    """The help, and what the shell runs for the tab key. They need no lab."""
+    figures = {"`tandem --help`": median(subject.run("--help") for _ in range(ROUNDS))}
+    for title, words in (("commands", "tandem "), ("services", "tandem logs ")):
+        variables = {"_TANDEM_COMPLETE": "bash_complete", "COMP_WORDS": words}
+        shell = replace(subject, variables={**variables, "COMP_CWORD": str(len(words.split()))})
+        figures[f"completion of {title}"] = median(shell.run() for _ in range(ROUNDS))
+    return figures
 
 
 def console_pages(subject: Subject) -> Figures:
@@ -166,19 +172,22 @@ def console_pages(subject: Subject) -> Figures:
 
 
 def at_rest(subject: Subject) -> Figures:
-    """What the platform's hosts use while the lab has no requests."""
+    """What the platform's hosts use while the lab has no requests. The mean, since some jobs run once a minute."""
     time.sleep(10)
     cores = idle.cores(subject.hosts, IDLE_SECONDS)
     platform, applications = idle.memory(subject.hosts)
     return {
-        "idle lab": f"{cores:.2f} cores, {(platform + applications) / 1024:.1f} GiB, of which the services "
-        f"use {applications / 1024:.1f}"
+        "processor time at rest": Figure(cores, f"{cores:.1%} of a core"),
+        "memory at rest": Figure(
+            platform + applications,
+            f"{platform + applications:.0f} MiB, {applications:.0f} of them for services",
+        ),
     }
 
 
 def boot(subject: Subject) -> Figures:
     """From the boot of the last edge's host until the example answers there."""
-    env, example = subject.lab.env(), Example(subject)
+    env, example = subject.lab.env(), subject.example
     (host,) = (name for name, one in env["hosts"].items() if one["address"] == env["edges"][-1])
     subject.lab.kill(host)
     started = time.monotonic()
@@ -196,11 +205,14 @@ ROWS: dict[str, Callable[[Subject], Figures]] = {
     "second": second,
     "counts": counts,
     "variable": variable,
+    "changed": changed,
     "release": release,
     "delay": delay,
     "status": status,
+    "help": help_texts,
     "console": console_pages,
     "idle": at_rest,
     "boot": boot,
 }
 NEW_DISKS = {"bare", "lab"}
+DAILY = {"changed", "release", "status", "help", "idle"}

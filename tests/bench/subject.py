@@ -14,6 +14,7 @@ from pathlib import Path
 
 from lab import Lab
 from lab.core import DEFAULT_INVENTORY
+from tests.bench.example import Example
 from tests.support.playbook import ROOT
 from tests.support.versions import Version, unpack
 
@@ -22,31 +23,39 @@ LOGS = ROOT / ".cache" / "bench"
 
 @dataclass(frozen=True)
 class Subject:
-    """A version with the lab's inventory of its own checkout. `variables`: more for the environment of its commands."""
+    """A version with the lab's inventory of its own checkout.
+
+    `hosts`: all but those of users. `variables`: more for the environment of its commands.
+    """
 
     version: Version
     lab: Lab
+    hosts: list[str]
+    example: Example
     variables: Mapping[str, str] = field(default_factory=dict)
 
     @classmethod
-    def of(cls, commit: str | None) -> Subject:
-        """Return a commit, which is unpacked into the cache, or this checkout for None."""
+    def of(cls, commit: str | None, folder: Path) -> Subject:
+        """Return a commit, which is unpacked into the cache, or this checkout for None. `folder`: for the example."""
         checkout = LOGS / commit if commit else ROOT
         if commit:
             shutil.rmtree(checkout, ignore_errors=True)
             unpack(commit, checkout)
-        hosts = checkout / DEFAULT_INVENTORY.relative_to(ROOT)
-        return cls(Version(checkout, hosts.parent), Lab([hosts]))
+        inventory = checkout / DEFAULT_INVENTORY.relative_to(ROOT)
+        lab = Lab([inventory])
+        hosts = [name for name, host in lab.env()["hosts"].items() if "outside" not in host["classes"]]
+        return cls(
+            Version(checkout, inventory.parent), lab, hosts, Example(lab, len(hosts), checkout, folder)
+        )
 
-    @property
-    def hosts(self) -> list[str]:
-        """The names of all hosts but those of users."""
-        return [name for name, host in self.lab.env()["hosts"].items() if "outside" not in host["classes"]]
+    def tandem(self, command: str, *words: str, accepted: Sequence[int] = (0,)) -> tuple[float, str]:
+        """Run a command with the example's entry in the catalog, as `run` does."""
+        return self.run(command, *self.example.options(), *words, accepted=accepted)
 
-    def tandem(self, *words: str, accepted: Sequence[int] = (0,)) -> tuple[float, str]:
-        """Run the command; return its seconds and its output. Ends the program after another exit code."""
+    def run(self, *words: str, accepted: Sequence[int] = (0,)) -> tuple[float, str]:
+        """Run `tandem`; return its seconds and its output. Ends the program after another exit code."""
         LOGS.mkdir(parents=True, exist_ok=True)
-        log, started = LOGS / f"{words[0]}.log", time.monotonic()
+        log, started = LOGS / f"{words[0].strip('-') if words else 'completion'}.log", time.monotonic()
         # Connections that Ansible keeps open would hold a pipe.
         with log.open("w") as output:
             done = subprocess.run(

@@ -23,6 +23,6 @@ def alone(host: str) -> bool:
 
 
 EDGES, APP_HOSTS, DATA_HOSTS = of("edge"), of("app"), of("data")
-WITNESS = of("witness")[0]
+WITNESS = next(iter(of("witness")), "")  # a single host has none
 BROKERS = of("data", "witness")
 DATACENTERS = list(dict.fromkeys(site(host) for host in DATA_HOSTS))

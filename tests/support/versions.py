@@ -30,7 +30,7 @@ class Version:
             **os.environ,
             "ANSIBLE_CONFIG": str(self.checkout / "ansible.cfg"),
             "ANSIBLE_INVENTORY": str(self.inventory),
-            "PYTHONPATH": str(self.checkout / "src"),
+            "PYTHONPATH": f"{self.checkout}/src:{self.checkout}/collections",
         }
 
     def play(self, name: str, *options: str, log: Path | None = None, nice: int = 0) -> Run:
