@@ -3,47 +3,73 @@
 from __future__ import annotations
 
 from importlib import import_module
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import click
 
 from tandem_cli.commands.arguments import hidden_in_errors
-from tandem_cli.commands.common import Group, examples, summaries
+from tandem_cli.commands.common import Group, examples
 from tandem_cli.runner import collection
 
+if TYPE_CHECKING:
+    from click.shell_completion import CompletionItem
+
+# The module of each command, and the first line of its help: the list of all commands imports none of them.
 SECTIONS = {
     "Deploy": {
-        "new": "new",
-        "deploy": "deploy",
-        "rollback": "deploy",
-        "releases": "deploy",
-        "pull": "deploy",
-        "preview": "preview",
-        "copy": "copy",
+        "new": ("new", "Create a platform's inventory, or add an application to it."),
+        "deploy": ("deploy", "Deploy the platform, or new releases of some services."),
+        "rollback": ("deploy", "Return to an earlier release of a service."),
+        "releases": ("deploy", "List who deployed what, when, and from which commit."),
+        "pull": ("deploy", "Lock the present digests of images with a tag."),
+        "preview": ("preview", "Deploy a branch as a preview, or list the previews."),
+        "copy": ("copy", "Add a copy of a service to the catalog, for staging."),
     },
     "Services": {
-        **dict.fromkeys(("ps", "logs", "run", "start", "stop", "restart", "reload", "down"), "services"),
-        "secrets": "secrets",
-        **dict.fromkeys(("maintenance", "cache", "api-clients"), "edge"),
+        "ps": ("services", "List the instances of services."),
+        "logs": ("services", "Print the logs of services."),
+        "run": ("services", "Run a command of a service once."),
+        "start": ("services", "Start the instances of a service."),
+        "stop": ("services", "Stop the instances of a service."),
+        "restart": ("services", "Restart a service without failed requests."),
+        "reload": ("services", "Reload the code and the settings of a web application."),
+        "down": ("services", "Stop a service and remove it from the hosts; its data stays."),
+        "secrets": ("secrets", "Set, show and rotate passwords and keys."),
+        "maintenance": ("edge", "Show users a maintenance page, or stop showing it."),
+        "cache": ("edge", "Purge cached responses on the edges and in the CDN."),
+        "api-clients": ("edge", "List the API clients and their quotas."),
     },
     "Data": {
-        "db": "db",
-        "redis": "redis",
-        "volume": "volume",
-        **dict.fromkeys(("dead-letters", "rabbitmq"), "broker"),
-        "backups": "backups",
-        "restore": "restore",
+        "db": ("db", "Open a shell, make a dump, or repair the nodes of Postgres."),
+        "redis": ("redis", "Open a shell for the Redis of a service, or replace its data."),
+        "volume": ("volume", "Copy files into the volume of a service."),
+        "dead-letters": ("broker", "Work with messages that a service could not process."),
+        "rabbitmq": ("broker", "Restart RabbitMQ."),
+        "backups": ("backups", "List the backups and the results of their checks."),
+        "restore": ("restore", "Restore databases, tables or a volume from the backups."),
     },
     "Platform": {
-        "console": "console",
-        **dict.fromkeys(("status", "validate", "config", "unlock", "remove-component"), "platform"),
-        **dict.fromkeys(("doctor", "updates", "ssh", "hosts"), "hosts"),
-        "grow": "grow",
+        "console": ("console", "Show hosts, services, dashboards, logs and backups in a browser."),
+        "status": ("platform", "Show the state of the platform and its problems."),
+        "validate": ("platform", "Check the inventory and the catalog, without a connection."),
+        "config": ("platform", "Print the catalog and what is derived from it."),
+        "unlock": ("platform", "Remove the lock of a deployment that hangs."),
+        "remove-component": ("platform", "Remove a component that no service uses, with its data."),
+        "doctor": ("hosts", "Examine the servers, and name each problem with its fix."),
+        "updates": ("hosts", "Install Debian's updates, one host at a time."),
+        "ssh": ("hosts", "Open a shell on a host, or run a command there, as root."),
+        "hosts": ("hosts", "Add or remove hosts."),
+        "grow": ("grow", "Grow a smaller platform without an interruption."),
     },
-    "Help": dict.fromkeys(("docs", "schema", "completion"), "reference"),
+    "Help": {
+        "docs": ("reference", "Describe a key, or print a runbook or a page of the manual."),
+        "schema": ("reference", "Print the JSON Schema of the catalog, for editors."),
+        "completion": ("completion", "Print the script that completes commands and services."),
+    },
 }
 FORMER_NAMES = {"switchover": "db"}
-MODULES = {name: module for section in (*SECTIONS.values(), FORMER_NAMES) for name, module in section.items()}
+LISTED = {name: entry for section in SECTIONS.values() for name, entry in section.items()}
+MODULES = {name: module for name, (module, _) in LISTED.items()} | FORMER_NAMES
 
 
 class Main(Group):
@@ -61,7 +87,7 @@ class Main(Group):
 
     def list_commands(self, ctx: click.Context) -> list[str]:
         """Return the names in the order of the help."""
-        return [name for section in SECTIONS.values() for name in section]
+        return list(LISTED)
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         """Return a command, also by a former name."""
@@ -84,9 +110,19 @@ class Main(Group):
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         """List the commands by section."""
         width = max(map(len, MODULES))
-        for title, names in SECTIONS.items():
+        for title, section in SECTIONS.items():
             with formatter.section(title):
-                formatter.write_dl([(name.ljust(width), text) for name, text in summaries(self, ctx, names)])
+                formatter.write_dl([(name.ljust(width), text) for name, (_, text) in section.items()])
+
+    def shell_complete(self, ctx: click.Context, incomplete: str) -> list[CompletionItem]:
+        """Return the commands and options that begin with a text."""
+        from click.shell_completion import CompletionItem  # only here: the help does not need it
+
+        return [
+            CompletionItem(name, help=click.Command(name, help=text).get_short_help_str())
+            for name, (_, text) in LISTED.items()
+            if name.startswith(incomplete)
+        ] + click.Command.shell_complete(self, ctx, incomplete)
 
 
 def show_version(context: click.Context, _: click.Parameter, wanted: bool) -> None:

@@ -4,17 +4,15 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from typing import Any
 
 import click
-import yaml
 
 from tandem_cli.commands import arguments
-from tandem_cli.runner.syntax import Loader
 
 Decorator = Callable[[Callable[..., Any]], Callable[..., Any]]
 EXAMPLES = "\b\nExamples:\n"  # \b: click does not wrap the paragraph
@@ -39,13 +37,12 @@ class Group(click.Group):
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         """List the commands."""
         with formatter.section("Commands"):
-            formatter.write_dl(summaries(self, ctx, self.commands))
+            formatter.write_dl([(name, summary(command)) for name, command in self.commands.items()])
 
 
-def summaries(group: click.Group, context: click.Context, names: Iterable[str]) -> list[tuple[str, str]]:
-    """Return the names of commands with the first line of their help."""
-    found = {name: group.get_command(context, name) for name in names}
-    return [(name, (one.help or "").partition("\n")[0]) for name, one in found.items() if one]
+def summary(command: click.Command) -> str:
+    """Return the first line of a command's help."""
+    return (command.help or "").partition("\n")[0]
 
 
 def examples(*commands: str) -> str:
@@ -104,6 +101,10 @@ def confirm_on_terminal(question: str, options: Mapping[str, Any]) -> None:
 
 def service_names(context: click.Context, _: click.Parameter, start: str) -> list[str]:
     """Return the names in the catalog that begin with a text, for the shell's completion."""
+    import yaml  # only here: it takes a third of the time of the help
+
+    from tandem_cli.runner.syntax import Loader
+
     folders = context.params.get("inventory") or [os.environ.get("ANSIBLE_INVENTORY") or "inventory"]
     names: list[str] = []
     for file in (file for folder in folders for file in Path(folder).glob("group_vars/**/*.y*ml")):

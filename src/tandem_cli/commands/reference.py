@@ -1,4 +1,4 @@
-"""The manual, the schema of the catalog and the shell's completion."""
+"""The manual, and the schema of the catalog."""
 
 from __future__ import annotations
 
@@ -12,7 +12,6 @@ from typing import Any
 import click
 from ansible_collections.tandem.platform.plugins.plugin_utils.model import reference
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.json_schema import catalog_schema
-from click.shell_completion import get_completion_class
 
 from tandem_cli.commands.common import examples
 from tandem_cli.runner import collection
@@ -97,14 +96,3 @@ def schema() -> None:
     Name the file in the first line of the catalog: # yaml-language-server: $schema=PATH
     """
     click.echo(json.dumps(catalog_schema(), indent=2))
-
-
-@click.command(
-    epilog=examples("completion bash >> ~/.bashrc", "completion fish > ~/.config/fish/conf.d/tandem.fish")
-)
-@click.argument("shell", type=click.Choice(["bash", "fish", "zsh"]))
-@click.pass_context
-def completion(context: click.Context, shell: str) -> None:
-    """Print the script that completes commands and services."""
-    if kind := get_completion_class(shell):
-        click.echo(kind(context.find_root().command, {}, "tandem", "_TANDEM_COMPLETE").source())

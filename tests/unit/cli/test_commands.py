@@ -1,6 +1,7 @@
 """What holds for all commands: help, completion, questions; and the commands that need no host."""
 
 import json
+import os
 import re
 import shlex
 import subprocess
@@ -14,7 +15,7 @@ import yaml
 from click.shell_completion import ShellComplete
 
 from tandem_cli.commands import common, main
-from tandem_cli.runner import terminal
+from tandem_cli.runner import syntax, terminal
 from tests.unit.cli.conftest import Playbook
 from tools import commands as reference
 
@@ -103,6 +104,17 @@ def test_on_a_terminal_it_asks(run, monkeypatch, words):
         assert Playbook.command is None
 
 
+@pytest.mark.parametrize(
+    "shell", [{}, {"_TANDEM_COMPLETE": "zsh_complete", "COMP_WORDS": "tandem ", "COMP_CWORD": "1"}]
+)
+def test_listing_the_commands_imports_none(shell):
+    command = [sys.executable, "-v", "-m", "tandem_cli", "--help"]
+    done = subprocess.run(command, env=os.environ | shell, capture_output=True, text=True, check=True)
+    assert "Return to an earlier release of a service." in done.stdout
+    imported = re.findall(r"^import '(tandem_cli\.commands\.\w+|yaml|ansible\w*)'", done.stderr, re.MULTILINE)
+    assert set(imported) == {"tandem_cli.commands.arguments", "tandem_cli.commands.common"}
+
+
 def test_commands_and_services_are_completed(run, tmp_path):
     file = tmp_path / "inventory/group_vars/all/services.yml"
     file.parent.mkdir(parents=True)
@@ -110,6 +122,7 @@ def test_commands_and_services_are_completed(run, tmp_path):
     file.with_name("broken.yml").write_text("[")
     complete = ShellComplete(main, {}, "tandem", "_TANDEM_COMPLETE").get_completions
     assert [item.value for item in complete([], "ro")] == ["rollback"]
+    assert [item.value for item in complete([], "--v")] == ["--version"]
     assert [item.value for item in complete(["logs"], "w")] == ["web", "worker"]
     assert "_TANDEM_COMPLETE=zsh_complete" in run("completion", "zsh").output
 
@@ -142,7 +155,7 @@ def test_the_schema_accepts_real_catalogs_and_finds_mistakes(run):
         for block in re.findall(r"(?s)```yaml\n(.*?)```", page.read_text())
     ]
     catalogs = [
-        common.Loader(text).get_single_data()
+        syntax.Loader(text).get_single_data()
         for text in texts
         if re.search("(?m)^services", text) and not re.search(r"\bports:|…", text)
     ]  # not those of Compose
