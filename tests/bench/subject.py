@@ -61,7 +61,8 @@ class Subject:
             done = subprocess.run(
                 [sys.executable, "-m", "tandem_cli", *words],
                 cwd=self.version.checkout,
-                env={**self.version.environment, **self.variables},
+                # An installation has its bytecode.
+                env={**self.version.environment, "PYTHONDONTWRITEBYTECODE": "", **self.variables},
                 stdin=subprocess.DEVNULL,
                 stdout=output,
                 stderr=subprocess.STDOUT,
