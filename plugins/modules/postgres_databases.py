@@ -266,7 +266,11 @@ class Databases:
                 for statement in databases.note_statements(owner):
                     host.query(inside, statement)
                 target = init_scripts.Target(database, owner, runtime, self.module.params["port"])
-                init_scripts.run(target, databases.base(path), scripts[path])
+                if left_out := init_scripts.run(target, databases.base(path), scripts[path]):
+                    self.module.warn(
+                        f"{database} is without these objects of {databases.base(path)}, which only a superuser "
+                        f"can create: {', '.join(left_out)}"
+                    )
 
 
 def takes_writes(module: AnsibleModule) -> bool | None:

@@ -10,8 +10,10 @@ import gzip
 import io
 import re
 import zlib
+from collections import deque
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
+from itertools import islice
 
 # Options of modules are text. Other content follows this prefix, with which no SQL begins.
 BINARY = "data:application/octet-stream;base64,"
@@ -28,6 +30,7 @@ CUT_OFF = (
     "is incomplete: it lacks the last lines that pg_dump writes",
     f"write or copy it again. If it is shortened on purpose, add the line  {END.decode()}",
 )
+IN_FILE = "in the file; `pg_restore --file dump.sql` makes SQL of the custom format"
 UNPACK = "unpack it; only gzip is read"
 CONVERT = "convert it into a dump of Postgres, for example with pgloader"
 # How a file begins, what it is, and the fix.
@@ -59,6 +62,16 @@ OF_OLD_SERVER = re.compile(
     rb"|BEGIN;|COMMIT;",
     re.DOTALL,
 )
+# Providers add these to a database, and only a superuser can create them.
+OF_PROVIDER = re.compile(
+    rb"CREATE (EVENT TRIGGER " + NAME + rb'|EXTENSION (?:IF NOT EXISTS )?"?pg_stat_statements"?)\s.*'
+    rb"|(?:ALTER|DROP|COMMENT ON) EVENT TRIGGER .*|(?:GRANT|REVOKE) .* ON \w+ [\w\"]+\.\"?pg_stat_statements.*",
+    re.DOTALL,
+)
+# Heroku has extensions in a schema of its own; here they are in `public`.
+HEROKU_SCHEMA = re.compile(rb'"?\bheroku_ext"?(?=\.)|(?<=WITH SCHEMA )"?heroku_ext"?')
+# The comment of pg_dump before each object.
+OBJECT = re.compile(rb"-- (?:Data for )?Name: (?P<name>.*?); Type: (?P<type>.*?); Schema: (?P<schema>.*?);")
 PRIVILEGES = re.compile(
     rb"(?:ALTER DEFAULT PRIVILEGES FOR ROLE ("
     + NAME
@@ -136,20 +149,52 @@ def _unpacked(start: bytes, size: int) -> bytes:
     return bytes(content)
 
 
-def adapted(lines: Iterable[bytes], owner: str, runtime: str, is_empty: bool) -> Iterator[bytes]:
+def adapted(
+    lines: Iterable[bytes], owner: str, runtime: str, is_empty: bool, left_out: list[str]
+) -> Iterator[bytes]:
     """Yield a dump of pg_dump for the owner of another database. Lines keep their numbers.
 
     It is without owners, and without privileges of others than the service's roles. `is_empty`: the database has
-    nothing that the dump could drop. What people have written before or after the dump stays. Raises `Unreadable`.
+    nothing that the dump could drop. What people have written before or after the dump stays. Adds to `left_out`
+    the objects that only a superuser could create. Raises `Unreadable`.
     """
     inside = False
     for text, is_statement in _statements(iter(lines)):
         if text.startswith(b"-- "):
             inside = bool(HEADER.match(text)) or (inside and text.rstrip() != END)
-        if inside and is_statement and not _is_kept(text.strip(), owner.encode(), runtime.encode(), is_empty):
-            yield b"\n" * text.count(b"\n")
-        else:
+        if not (inside and is_statement) or text.startswith(b"INSERT "):
             yield text
+        elif found := OF_PROVIDER.fullmatch(text.strip()):
+            left_out += (
+                [found[1].replace(b"IF NOT EXISTS ", b"").decode(errors="replace")] if found[1] else []
+            )
+            yield b"\n" * text.count(b"\n")
+        elif _is_kept(text.strip(), owner.encode(), runtime.encode(), is_empty):
+            yield HEROKU_SCHEMA.sub(b"public", text)
+        else:
+            yield b"\n" * text.count(b"\n")
+
+
+def advice(errors: str, lines: Iterable[bytes]) -> str:
+    """Return what to do about the errors of psql in a file with these lines; empty if it is no dump."""
+    place = re.search(r":(\d+): ERROR: ", errors)
+    failed = deque(filter(None, map(OBJECT.match, islice(lines, int(place[1]) if place else 0))), maxlen=1)
+    name, kind, schema = (
+        (part.decode(errors="replace") for part in failed[0].groups()) if failed else [""] * 3
+    )
+    if kind == "EXTENSION" or re.search("permission denied to create extension|is not available", errors):
+        without = f"; if the service does not need it, dump with --exclude-extension={name}" if name else ""
+        return f"Next: add the extension to database.extensions in the catalog{without}"
+    if not name:
+        return ""
+    if re.search(r'schema "extensions" does not exist|extensions\.\w+.* does not exist', errors):
+        return (
+            f"Next: list its extensions in database.extensions, and write public. for extensions. {IN_FILE}"
+        )
+    option = {"PUBLICATION": "--no-publications", "SUBSCRIPTION": "--no-subscriptions"}.get(kind)
+    option = option or (f"--exclude-schema={schema}" if schema not in ("-", "public") else "")
+    how = f"dump with {option}" if option else f"delete its statements {IN_FILE}"
+    return f"This is in the {kind} {name}. Next: if the service does not need that, {how}"
 
 
 def _is_kept(statement: bytes, owner: bytes, runtime: bytes, is_empty: bool) -> bool:

@@ -23,7 +23,6 @@ select not exists (select from pg_class where pg_get_userbyid(relowner) = %(owne
    and not exists (select from pg_proc where pg_get_userbyid(proowner) = %(owner)s
                      and pronamespace <> 'tandem'::regnamespace)
    and not exists (select from pg_namespace where pg_get_userbyid(nspowner) = %(owner)s)"""
-EXTENSIONS = "\nNext: add the extension to database.extensions in the catalog"
 
 
 @dataclass(frozen=True)
@@ -42,8 +41,10 @@ def check(database: str, name: str, script: str) -> None:
         raise host.HostError(f"init script {name} of {database} {'. Next: '.join(found)}")
 
 
-def run(target: Target, name: str, script: str) -> None:
-    """Run one file and note it, in one transaction. `script`: see `dumps.to_text`. Raises `host.HostError`.
+def run(target: Target, name: str, script: str) -> list[str]:
+    """Run one file and note it, in one transaction; return the objects of a dump that are left out.
+
+    `script`: see `dumps.to_text`. Raises `host.HostError`.
 
     With psql, since scripts may use its commands. The session is the owner's. With `set role` in a session of the
     superuser, whatever the script calls in the database could go back to the superuser.
@@ -52,7 +53,7 @@ def run(target: Target, name: str, script: str) -> None:
         first, second = Path(directory, "script.sql"), Path(directory, "note.sql")
         shutil.chown(directory, host.USER)
         try:
-            _write_sql(first, dumps.to_bytes(script), target)
+            left_out = _write_sql(first, dumps.to_bytes(script), target)
             second.write_text(databases.NOTE_SQL, encoding="utf-8")
         except dumps.Unreadable as error:
             raise host.HostError(f"init script {name} of {target.database} {error}") from None
@@ -62,20 +63,18 @@ def run(target: Target, name: str, script: str) -> None:
         command += ["--set", f"script={name}", "--set", f"digest={databases.digest(script)}"]
         command += ["--host", host.SOCKETS, "--port", str(target.port), "--dbname", target.database]
         command += ["--username", target.owner, "--file", str(first), "--file", str(second)]
-        said = _failure(command, first, second)
-    if said is not None:
-        fix = (
-            EXTENSIONS
-            if "permission denied to create extension" in said or "is not available" in said
-            else ""
-        )
-        raise host.HostError(
-            f"init script {name} failed in {target.database}, nothing of it stays:\n{said}{fix}"
-        )
+        if (said := _failure(command, first, second)) is not None:
+            with first.open("rb") as lines:
+                said = f"{said}\n{dumps.advice(said, lines)}".rstrip()
+            raise host.HostError(
+                f"init script {name} failed in {target.database}, nothing of it stays:\n{said}"
+            )
+    return left_out
 
 
-def _write_sql(path: Path, content: bytes, target: Target) -> None:
-    """Write what psql has to run. Raises `dumps.Unreadable` and OSError."""
+def _write_sql(path: Path, content: bytes, target: Target) -> list[str]:
+    """Write what psql has to run; return the objects that are left out. Raises `dumps.Unreadable` and OSError."""
+    left_out: list[str] = []
     if found := dumps.other_format(content[: dumps.START_BYTES]):
         raise dumps.Unreadable(". Next: ".join(found))
     try:
@@ -104,8 +103,9 @@ def _write_sql(path: Path, content: bytes, target: Target) -> None:
         connection.close()
         with path.open("rb") as source, other.open("wb") as file:
             lines = (line.replace(b"\r\n", b"\n") for line in source) if header[1] else source
-            file.writelines(dumps.adapted(lines, target.owner, target.runtime, is_empty))
+            file.writelines(dumps.adapted(lines, target.owner, target.runtime, is_empty, left_out))
         other.replace(path)
+    return left_out
 
 
 def _from_windows(source: Path, target: Path, encoding: str) -> None:

@@ -34,6 +34,20 @@ select lo_from_bytea(7, 'large');
 set role reports;
 grant update (text) on note to "Odd; name";
 """
+# What providers add to a database. The service's table needs two of their extensions.
+HOSTED = """
+create schema heroku_ext;
+create schema _provider;
+create extension pg_stat_statements schema heroku_ext;
+revoke select on heroku_ext.pg_stat_statements from public;
+create extension citext schema heroku_ext;
+create extension dblink schema heroku_ext;
+create function _provider.on_drop() returns event_trigger language plpgsql as 'begin end';
+create event trigger on_drop on sql_drop execute function _provider.on_drop();
+comment on event trigger on_drop is 'Of the provider';
+create table public.note (text heroku_ext.citext, result heroku_ext.dblink_pkey_results);
+insert into public.note values ('heroku_ext.A');
+"""
 READ = """
 select text, obj_description('public.note'::regclass), public.said(), public.one(),
        (select tableowner from pg_tables where tablename = 'note'), has_table_privilege('web', 'public.note', 'insert')
@@ -106,6 +120,26 @@ def old_dumps():
     return found
 
 
+def hosted_dumps():
+    """Return what happens to dumps of a provider's database, as it gets more that its owner can't create."""
+    sql("create database hosted")
+    sql(HOSTED, "hosted")
+    question = "select text::text from public.note where text operator(public.=) 'HEROKU_EXT.a'"
+    found = {
+        f"hosted {option}": load(dump("hosted", option), question=question)
+        for option in ("-Fc", "--inserts", "--quote-all-identifiers")
+    }
+    sql("drop database web with (force)")
+    found["hosted said"] = deploy(dump("hosted"))
+    for name, statement, option in (
+        ("schema", "create view _provider.queries as table heroku_ext.pg_stat_statements", "-N_provider"),
+        ("publication", "create publication everything for all tables", "--no-publications"),
+    ):
+        sql(f"drop schema _provider cascade; create schema _provider; {statement}", "hosted")
+        found[name] = load(dump("hosted")) | {"then": load(dump("hosted", option), question=question)}
+    return found
+
+
 def main():
     start = [host.BINARIES / "initdb", "-D", DATA, "--no-sync", "--auth=trust", "-E", "UTF8"]
     subprocess.run(start, check=True, stdout=subprocess.DEVNULL)
@@ -137,7 +171,7 @@ def main():
         "custom without data": custom[: custom.rindex(b"x\x9c")],
         "empty": b"",
         "empty gzip": gzip.compress(b""),
-        "extension": plain.replace(b"citext WITH", b"pg_stat_statements WITH"),
+        "extension": plain.replace(b"citext WITH", b"pg_buffercache WITH"),
     }
     results = {name: load(content) for name, content in files.items()}
     results["grants"] = load(grants, question="select has_schema_privilege('web', 'audit', 'usage')")
@@ -145,7 +179,7 @@ def main():
     replacing += dumps.END
     results["after an empty one"] = after_an_empty_one(custom, cleaning)
     results["replaced"] = load(b"create table a as select 1;", replacing, question="table public.a")
-    print(json.dumps({"text": TEXT, **results}))
+    print(json.dumps({"text": TEXT, **results, **hosted_dumps()}))
 
 
 if __name__ == "__main__":

@@ -59,6 +59,7 @@ def test_a_dump_is_loaded_once_for_the_roles_of_the_service(results, name):
         ("custom by PowerShell", "pg_dump --file"),
         ("all", "pg_dumpall"),
         ("extension", "database.extensions"),
+        ("extension", "--exclude-extension="),
         ("script", 'role "reports" does not exist'),  # only dumps are adapted
         ("appended", 'role "reports" does not exist'),
     ],
@@ -66,6 +67,19 @@ def test_a_dump_is_loaded_once_for_the_roles_of_the_service(results, name):
 def test_a_failure_names_the_cause_and_leaves_nothing(results, name, cause):
     assert cause in results[name]["error"]
     assert results[name]["left"] == 0
+
+
+@pytest.mark.parametrize("option", ["-Fc", "--inserts", "--quote-all-identifiers"])
+def test_a_dump_of_a_provider_loads_and_what_it_lacks_is_named(results, option):
+    assert results[f"hosted {option}"] == {"rows": [["heroku_ext.A"]], "again": []}
+    assert results["hosted said"][-1].endswith("EXTENSION pg_stat_statements, EVENT TRIGGER on_drop")
+
+
+@pytest.mark.parametrize(
+    ("name", "option"), [("schema", "--exclude-schema=_provider"), ("publication", "--no-publications")]
+)
+def test_the_message_says_what_to_leave_out_of_a_dump(results, name, option):
+    assert option in results[name]["error"] and results[name]["then"]["rows"] == [["heroku_ext.A"]]
 
 
 def test_an_empty_file_that_was_recorded_stops_nothing_and_the_right_dump_loads_under_another_name(results):
