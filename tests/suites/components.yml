@@ -213,6 +213,8 @@
   paths: P/controller/* plugins/callback/*
 - suites: [shop-orders]
   paths: P/{derivation,views}/* A/derive playbooks/{site,tasks/derive}.yml inventories/lab/* apps/*/src/* sdk/src/*
+- suites: [role-prometheus, role-restic]
+  paths: P/unit_sandbox.py A/unit_sandbox
 - suites: [observability-component]
   paths: P/component.py examples/component/*
 - suites: [collection]
