@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""Save the records of the sections of site.yml that have changed nothing (see plugin_utils/sections).
+"""Save the records of the sections of site.yml that would change nothing again (see plugin_utils/sections).
 
 Ansible loads the plugins beside a playbook without a setting. Without this one, no section is skipped.
 """
@@ -25,7 +25,7 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.output.progress im
 )
 from ansible_collections.tandem.platform.plugins.plugin_utils.secrets import recovery_keys
 from ansible_collections.tandem.platform.plugins.plugin_utils.sections import inputs, notes
-from ansible_collections.tandem.platform.plugins.plugin_utils.sections.records import Records
+from ansible_collections.tandem.platform.plugins.plugin_utils.sections.records import Records, record_of
 
 SITE = inputs.COLLECTION / "playbooks/site.yml"
 # They are no modules of the host, or find what changes only with a new system.
@@ -81,7 +81,9 @@ class CallbackModule(CallbackBase):
             return
         task, changed = result.task, bool(result.result.get("changed"))
         notes.run.changed |= changed
-        if changed or result.warnings or result.deprecations:
+        if changed:
+            notes.changed()
+        if result.warnings or result.deprecations:
             notes.spoil()
         elif task.action in DEBUG_ACTIONS:
             for one in result.result.get("results", [result.result]):
@@ -109,10 +111,7 @@ class CallbackModule(CallbackBase):
         ):
             return
         for section in self._ran:
-            found = run.read(section)
-            hosts = [note["host"] for note in found if "fingerprint" in note]
-            # A host has two fingerprints if an input has changed during the run.
-            if len(hosts) == len(set(hosts)) and not any("spoiled" in note for note in found):
+            if found := record_of(run.read(section)):
                 # Without a record, the section runs again.
                 with suppress(OSError):
                     Records(**stores[0]["records"]).save(section, found)

@@ -22,7 +22,7 @@ from ..plugin_utils.controller.other_plugins import run_action, secret_lookup
 from ..plugin_utils.secrets.authority import KEY
 from ..plugin_utils.sections import inputs, notes
 from ..plugin_utils.sections.known_state import known_state
-from ..plugin_utils.sections.records import Records, differences, has_inputs
+from ..plugin_utils.sections.records import ASKED_AGAIN, Records, ask_again, differences, has_inputs
 
 
 class ActionModule(HostAction):
@@ -47,6 +47,11 @@ class ActionModule(HostAction):
         whole = set(variables["ansible_play_hosts"]) == set(variables["groups"]["platform"])
         if not (run and channel and whole and store.place(KEY).exists()):
             return result | {"outdated": dict.fromkeys(names, "this run has no records")}
+
+        if inputs.SECTIONS.index(given["first"]) == inputs.SECTIONS.index(ASKED_AGAIN) + 1:
+            before = run.read(ASKED_AGAIN)
+            if {"changed": True} in before and (again := ask_again(before, host, channel.ask)) is not None:
+                run.add(ASKED_AGAIN, {"host": host, "again": again})
 
         records, secrets = Records.of(store.directory, store.read(KEY)), inputs.folder_digest(store.directory)
         run.add("all", {"records": asdict(records), "secrets": secrets})

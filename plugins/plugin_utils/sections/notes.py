@@ -59,10 +59,15 @@ def spoil() -> None:
     add(spoiled=True)
 
 
+def changed() -> None:
+    """Note that the present section has changed a host, so the answers that it got are outdated."""
+    add(changed=True)
+
+
 def called(host: str, call: dict[str, Any], answer: dict[str, Any]) -> None:
     """Note the call of a module, and its answer."""
     if "bundle" in call:
-        spoil()
+        changed()
     elif run and run.section:
         add(host=host, call=call, result=essence(answer))
 

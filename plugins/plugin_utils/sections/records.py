@@ -27,6 +27,9 @@ from .notes import essence
 
 # Some inputs change with time alone, such as the age of certificates.
 VALID_SECONDS = 24 * 3600
+# This section also gets a record after a change. That is right only if a run with changes asks all that one without
+# asks. In the others, a first installation takes another way.
+ASKED_AGAIN = "services"
 
 Note = Mapping[str, Any]
 # Runs calls of modules on a host; returns their answers, or None if it can't.
@@ -80,17 +83,51 @@ def differences(
     ]
     found = {section: reason for section, note in own if (reason := _other_state(note, known))}
     calls = [(section, note) for section, note in own if "call" in note and section not in found]
-    predictions = [
-        {**note["call"], "arguments": {**note["call"]["arguments"], "_ansible_check_mode": True}}
-        for _, note in calls
-    ]
-    answers = ask(predictions) if predictions else []
+    answers = _predict([note for _, note in calls], ask)
     if answers is None:
         return dict.fromkeys(records, "there is no channel to it")
     for (section, note), answer in zip(calls, answers, strict=True):
         if essence(answer) != note["result"]:
             found.setdefault(section, f"{note['call']['module'].rpartition('.')[2]} has another result")
     return {section: found.get(section, "") for section in records}
+
+
+def ask_again(notes: Sequence[Note], host: str, ask: Ask) -> list[Note] | None:
+    """Return the calls of a section with the host's present answers; None if one would still change something."""
+    calls = [note for note in notes if note.get("host") == host and "call" in note]
+    answers = _predict(calls, ask)
+    if answers is None or not all(map(_is_quiet, answers)):
+        return None
+    return [{**note, "result": essence(answer)} for note, answer in zip(calls, answers, strict=True)]
+
+
+def record_of(notes: Sequence[Note]) -> list[Note] | None:
+    """Return what a later run can compare, from the notes of a section; None if they don't make a record."""
+    hosts = [note["host"] for note in notes if "fingerprint" in note]
+    # A host has two fingerprints if an input has changed during the run.
+    if len(hosts) != len(set(hosts)) or any("spoiled" in note for note in notes):
+        return None
+    if not any("changed" in note for note in notes):
+        return list(notes)
+    again = {note["host"]: note["again"] for note in notes if "again" in note}
+    if not again or any(note["host"] not in again for note in notes if "host" in note):
+        return None
+    kept = [note for note in notes if not note.keys() & {"call", "again", "changed"}]
+    return kept + [note for calls in again.values() for note in calls]
+
+
+def _predict(notes: Sequence[Note], ask: Ask) -> list[dict[str, Any]] | None:
+    calls = [note["call"] for note in notes]
+    checks = [{**call, "arguments": {**call["arguments"], "_ansible_check_mode": True}} for call in calls]
+    return ask(checks) if checks else []
+
+
+def _is_quiet(answer: Mapping[str, Any]) -> bool:
+    try:
+        result = json.loads(answer["stdout"])
+    except ValueError:
+        return False
+    return not (answer["rc"] or any(result.get(key) for key in ("changed", "failed", "skipped", "warnings")))
 
 
 def _other_state(note: Note, known: KnownState) -> str:

@@ -36,7 +36,7 @@ MORE = """
 class Site:
     """Two hosts, and the sections hosts, postgres and brokers, each of which writes a file."""
 
-    def __init__(self, player, folder, me):
+    def __init__(self, player, folder, me, sections=inputs.SECTIONS[:3]):
         self.player, self.folder = player, folder
         self.values = {
             "hosts": "a",
@@ -53,7 +53,7 @@ class Site:
         site = [{"import_playbook": "plays/state.yml"}]
         for name in ("state", "sections"):
             shutil.copy(ROOT / f"playbooks/plays/{name}.yml", plays)
-        for name in inputs.SECTIONS[:3]:
+        for name in sections:
             (plays / f"{name}.yml").write_text(PLAYS.replace("SECTION", name) + MORE * (name == "postgres"))
             site += [{"import_playbook": "plays/sections.yml", "vars": {"section": name}}]
             site += [{"import_playbook": f"plays/{name}.yml"}]
@@ -101,6 +101,33 @@ def test_an_input_runs_the_sections_that_read_it(site):
     assert site.run() == "brokers"
     site.values["command"] = True
     assert [site.run(), site.run()] == ["postgres", "postgres"]
+
+
+def test_the_run_after_a_release_skips_the_services(remote, tmp_path, me):
+    site = Site(remote, tmp_path, me, ("services", "backups"))
+    site.values |= {"services": "a", "backups": "b"}
+    assert [site.run() for _ in range(3)] == ["services* backups*", "services backups", ""]
+    site.values["services"] = "new"
+    assert [site.run("--check"), site.run(), site.run()] == ["services*", "services*", ""]
+    (site.folder / "services-two").write_text("edited")
+    assert [site.run(), site.run()] == ["services*", ""]
+
+
+@pytest.mark.parametrize(
+    "stdout", ['{"changed": true}', '{"failed": true}', '{"warnings": ["a"]}', "a crash"]
+)
+def test_a_change_leaves_no_record_unless_each_host_is_done(stdout):
+    hosts = ("one", "two")
+    calls = [{"host": host, "call": {"arguments": {}}, "result": "old"} for host in hosts]
+    noted = [*({"host": host, "fingerprint": "f"} for host in hosts), *calls, {"changed": True}]
+    assert records.ask_again(noted, "two", lambda _: [{"rc": 0, "stdout": stdout}]) is None
+    done = [
+        {"host": host, "again": records.ask_again(noted, host, lambda _: [{"rc": 0, "stdout": "{}"}])}
+        for host in hosts
+    ]
+    assert records.record_of(noted) is records.record_of([*noted, done[0]]) is None
+    results = [note["result"] for note in records.record_of([*noted, *done]) if "call" in note]
+    assert len(results) == 2 and "old" not in results
 
 
 def test_another_system_is_an_input_of_the_sections_that_gather_facts(tmp_path, monkeypatch):
