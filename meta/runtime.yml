@@ -37,7 +37,6 @@ plugin_routing:
     service_status: *usual
     service_traffic: *usual
     store_queries: *usual
-    smoke: *usual
     try_repository: *usual
     upload_folders: *usual
     volume_import: *usual

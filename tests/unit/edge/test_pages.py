@@ -1,6 +1,7 @@
 """Maintenance of single services, and the project's own pages, through the real NGINX."""
 
 import json
+import shutil
 import subprocess
 from pathlib import Path
 
@@ -80,8 +81,7 @@ def run(folder, pages):
         path.write_bytes(content)
     (folder / "plan.json").write_text(json.dumps({"states": STATES, "requests": REQUESTS}))
     # The hosts have no Ansible; the functions of the module need none.
-    module = (ROOT / "plugins/modules/smoke.py").read_text()
-    (folder / "smoke.py").write_text(module.replace("from ansible.", "# "))
+    shutil.copy(ROOT / "plugins/module_utils/edge/smoke.py", folder)
     command = [
         *("bwrap", "--overlay-src", str(host_packages.ensure()), "--tmp-overlay", "/"),
         *("--dev", "/dev", "--proc", "/proc", "--unshare-net", "--unshare-pid", "--cap-add", "ALL"),

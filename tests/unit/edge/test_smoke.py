@@ -6,7 +6,7 @@ import subprocess
 import threading
 
 import pytest
-from ansible_collections.tandem.platform.plugins.modules import smoke
+from ansible_collections.tandem.platform.plugins.module_utils.edge import smoke
 
 
 @pytest.fixture(scope="module")
