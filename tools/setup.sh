@@ -46,3 +46,6 @@ fi
 
 # The programs that check configurations: tests run them in the version of the hosts.
 ((EUID)) || .venv/bin/python -m tools.host_packages
+
+# Where PYTHONDONTWRITEBYTECODE is set, each of the tests' many runs of `tandem` and Ansible would compile these again.
+.venv/bin/python -m compileall -qq src plugins

@@ -72,7 +72,7 @@ class ActionModule(HostAction):
         def renew() -> None:
             renewed = time.monotonic()
             while _exists(playbook):
-                time.sleep(0.2)
+                time.sleep(0.02)  # `tandem` waits for the end of this process
                 if time.monotonic() - renewed >= RENEWAL_SECONDS:
                     self._command(command(run, "touch"))
                     renewed = time.monotonic()

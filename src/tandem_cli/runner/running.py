@@ -174,17 +174,16 @@ def read(
 
 def start(playbook: str, words: list[str], environment: dict[str, str]) -> int:
     """Run ansible-playbook with these arguments, and return its exit code."""
-    command = [sys.executable, "-m", "ansible", "playbook", f"{collection.NAME}.{playbook}"]
+    command = [sys.executable, "-P", "-m", "tandem_cli.runner.playbook", f"{collection.NAME}.{playbook}"]
     # All processes of the playbook have the other end. The last one removes the lock of a deployment after the playbook
     # has ended; a pipeline's container would stop before.
     ended, held = os.pipe()
-    process = subprocess.Popen(
-        [*command, *words], env=environment | collection.environment(), pass_fds=[held]
-    )
+    process = subprocess.Popen([*command, *words], env=environment, pass_fds=[held])
     os.close(held)
     # Ctrl-C reaches the playbook as well, which ends its tasks; its exit code is awaited.
     before = {signal.SIGINT: signal.signal(signal.SIGINT, signal.SIG_IGN)}
     before[signal.SIGTERM] = signal.signal(signal.SIGTERM, lambda *_: process.terminate())
+    collection.search_path()  # loads meanwhile what the notice about other copies needs afterwards
     code = process.wait()
     select.select([ended], [], [], UNLOCK_SECONDS)
     os.close(ended)
