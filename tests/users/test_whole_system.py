@@ -95,7 +95,7 @@ def statuses(shell):
 
 def test_it_is_deployed_and_a_second_run_changes_nothing(shell, logs):
     for command in SECRETS.splitlines():
-        shell(command, given="a value of the provider")
+        shell(command, given="0123456789abcdef" * 2)  # of the form of a key for the weather
     assert "dashboards.md" not in shell(DEPLOY), "a check of Grafana or Loki has warned"
     again = playbook("site.yml", inventory=COPY, log=logs / "second.log")
     assert again.rc == 0 and not again.hosts_changed, again.changed_tasks() or again.output[-4000:]
