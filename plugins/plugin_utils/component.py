@@ -13,10 +13,11 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from importlib import import_module
 from pathlib import Path
-from typing import Any, Literal
+from typing import Literal, TypedDict
 
 from .model.catalog.entries import Catalog
 from .model.catalog.service import Service
+from .model.catalog.service_credentials import SecretView
 from .model.catalog.spares import spare_ports
 from .model.platform.inventory import Host, Inventory
 from .model.platform.settings import Platform
@@ -127,7 +128,21 @@ class Certificate:
     loopback: bool = False
 
 
-def nowhere(_host: Host, _model: Model) -> Iterable[dict[str, Any]]:
+class TargetView(TypedDict):
+    """A scrape target. `scrape` names the scrape configuration, which may differ from the label `job`."""
+
+    job: str
+    scrape: str
+    host: str
+    site: str
+    address: str
+    path: str
+    scheme: str
+    params: dict[str, list[str]]
+    labels: dict[str, str]
+
+
+def nowhere(_host: Host, _model: Model) -> Iterable[TargetView]:
     """Return no further scrape targets."""
     return ()
 
@@ -151,7 +166,7 @@ def no_passwords(_model: Model) -> Iterable[str]:
     return ()
 
 
-def no_secrets(_owner: str, _entry: Service, _model: Model) -> list[dict[str, Any]]:
+def no_secrets(_owner: str, _entry: Service, _model: Model) -> list[SecretView]:
     """Return no credentials for services."""
     return []
 
@@ -175,11 +190,11 @@ class Component:
     takes_over: tuple[str, ...] = ()
     # Alerting rules: a file below `roles/`.
     alerts: str | None = None
-    # Data for playbooks: `platform.KEY`, and `platform.views[HOST].KEY`.
-    views: Mapping[str, Callable[[Model], Any]] = field(default_factory=dict)
-    host_views: Mapping[str, Callable[[Host, Model], Any]] = field(default_factory=dict)
+    # Data for playbooks: `platform.KEY`, and `platform.views[HOST].KEY`. A TypedDict declares the keys of each.
+    views: Mapping[str, Callable[[Model], object]] = field(default_factory=dict)
+    host_views: Mapping[str, Callable[[Host, Model], object]] = field(default_factory=dict)
     # Scrape targets besides the listeners that have a job, and the names of their jobs.
-    targets: Callable[[Host, Model], Iterable[dict[str, Any]]] = nowhere
+    targets: Callable[[Host, Model], Iterable[TargetView]] = nowhere
     jobs: tuple[str, ...] = ()
     # Refuses inventories with which the component can't work.
     check: Callable[[Model, Report], None] = no_checks
@@ -189,7 +204,7 @@ class Component:
     created: str = ""
     # What a service's process gets. The first argument is the service, or the parent of a part.
     environment: Callable[[str, Service, Host, Model], dict[str, str]] = no_environment
-    secrets: Callable[[str, Service, Model], list[dict[str, Any]]] = no_secrets
+    secrets: Callable[[str, Service, Model], list[SecretView]] = no_secrets
     # Names in the secret store of the component's own passwords, which are created before a deployment.
     passwords: Callable[[Model], Iterable[str]] = no_passwords
 
@@ -232,8 +247,8 @@ def reserved_names(components: Iterable[Component]) -> frozenset[str]:
     return frozenset(name for item in components for name in (item.name, *item.reserved_names))
 
 
-def target(host: Host, job: str, port: int, path: str = "/metrics", **labels: str) -> dict[str, Any]:
-    """Return a scrape target. ``scrape`` names the scrape configuration, which may differ from the label ``job``."""
+def target(host: Host, job: str, port: int, path: str = "/metrics", **labels: str) -> TargetView:
+    """Return a scrape target with the scrape configuration of its job."""
     address = f"{host.name}:{port}"
     return {
         "job": job,

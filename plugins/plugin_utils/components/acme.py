@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import itertools
 from collections import Counter
-from typing import Any
+from typing import TypedDict
 
 from ..component import Model
 from ..model.names import WILDCARD, covers
@@ -23,8 +23,30 @@ OWN_OF_DOMAIN = 10
 ORDERS = 240
 
 
-def service_certificates(model: Model) -> list[dict[str, Any]]:
-    """Return ``name``, ``names`` and ``challenge`` of the services' certificates.
+class ServiceCertificateView(TypedDict):
+    """A certificate for names of services."""
+
+    name: str
+    names: list[str]
+    challenge: str
+
+
+class AcmeView(TypedDict):
+    """The certificates of an edge. `challenge` and `names`: of the one for the platform's public names."""
+
+    directory_url: str
+    email: str | None
+    challenge: str
+    names: list[str]
+    certificates: list[ServiceCertificateView]
+    most_orders: int
+    account_secret: str
+    name_servers: list[str]
+    zones: list[str]
+
+
+def service_certificates(model: Model) -> list[ServiceCertificateView]:
+    """Return the services' certificates.
 
     They lack the names in ``platform_public_names``. Each service has one for all names that are validated in the same
     way. If many have names below one domain, the first ones have their own, and the others share one: a further service
@@ -34,7 +56,7 @@ def service_certificates(model: Model) -> list[dict[str, Any]]:
     most = min(OWN_OF_DOMAIN, max(ISSUED_A_WEEK // max(len(model.inventory.of("edge")), 1) - 1, 0))
     taken = set(model.platform.public_names)
     number = Counter({_domain(name) for name in taken})
-    found: dict[str, dict[str, Any]] = {}
+    found: dict[str, ServiceCertificateView] = {}
     previews = preview_wildcard(model.platform)
     owners = [(*service.hostnames, *service.redirect_from) for service in model.catalog.services.values()]
     shared = {name for listed in owners for name in listed if covers(previews, name)} - {previews}
@@ -61,14 +83,15 @@ def _domain(name: str) -> str:
     return ".".join(name.split(".")[-2:])
 
 
-def acme_view(model: Model) -> dict[str, Any] | None:
+def acme_view(model: Model) -> AcmeView | None:
     """Return which certificates the edges request, and where; null if they request none."""
     acme, dns = model.platform.acme, model.platform.dns
     if acme is None:
         return None
     with_dns = acme.challenge == "dns-01" and dns is not None
     return {
-        **acme.model_dump(),
+        "directory_url": acme.directory_url,
+        "email": acme.email,
         # One way for all: http-01, if any needs it.
         "challenge": max(_challenge(name, model) for name in model.platform.public_names),
         "names": list(model.platform.public_names),

@@ -4,16 +4,42 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import TypedDict
 
 from ..component import Certificate, Component, Listener, Model, on
 from ..model.platform.alerts import Hook, Objectives
 from ..model.project_files import absolute
+from ..model.schema import Dumped
 
 PORT = 9093
 
 
-def alerts_view(model: Model) -> dict[str, Any]:
+class ManagerView(TypedDict):
+    """An Alertmanager."""
+
+    host: str
+    address: str
+    url: str
+
+
+class HookView(TypedDict):
+    """A receiver over HTTP. `token_file` is on the controller."""
+
+    url: str
+    token_file: str | None
+
+
+class AlertsView(TypedDict):
+    """The Alertmanagers and their receivers. `rules`: a rule file for Prometheus."""
+
+    managers: list[ManagerView]
+    email: Dumped | None
+    webhook: HookView | None
+    dead_man: HookView | None
+    rules: dict[str, object]
+
+
+def alerts_view(model: Model) -> AlertsView:
     """Return the Alertmanagers (one on each host of `obs`), receivers with full paths, and rules with objectives."""
     alerts, project = model.platform.alerts, model.platform.project_dir
     observers = model.inventory.of("obs")
@@ -32,7 +58,7 @@ def alerts_view(model: Model) -> dict[str, Any]:
     }
 
 
-def objective_rules(objectives: Objectives) -> dict[str, Any]:
+def objective_rules(objectives: Objectives) -> dict[str, object]:
     """Return a rule file for Prometheus with the objectives, as shares and seconds, for the other rules."""
     values = {
         "availability": round(objectives.availability / 100, 8),
@@ -46,7 +72,7 @@ def objective_rules(objectives: Objectives) -> dict[str, Any]:
     return {"groups": [{"name": "objectives of the inventory", "rules": rules}]}
 
 
-def _hook(hook: Hook | None, project: str) -> dict[str, Any] | None:
+def _hook(hook: Hook | None, project: str) -> HookView | None:
     if hook is None:
         return None
     token = hook.token_file

@@ -7,7 +7,7 @@ from __future__ import annotations
 import ipaddress
 import itertools
 from collections.abc import Iterable
-from typing import Any
+from typing import TypedDict
 
 from ..component import Component, Listener, Model, Placement
 from ..model.names import WILDCARD
@@ -26,6 +26,49 @@ ALL_SITES, OTHER_SITES = "all_sites", "other_sites"
 FIX_ZONE = "add a zone to platform_dns.zones, or the name to platform_dns.external_names"
 
 
+Addresses = dict[str, list[str]]  # by IP version: ipv4, ipv6
+
+
+class NameView(TypedDict):
+    """A public name, the check that decides whether a site can serve it, and the addresses by site."""
+
+    name: str
+    check: str
+    answer: str
+    sites: dict[str, Addresses]
+
+
+class NameServerView(TypedDict):
+    """A name server of a zone."""
+
+    name: str
+    address: str
+    address6: str | None
+
+
+class ZoneView(TypedDict):
+    """A zone with its public names."""
+
+    name: str
+    servers: list[NameServerView]
+    names: list[str]
+
+
+class DnsView(TypedDict):
+    """The name server of an edge. `sites`: in the order in which it prefers them; `networks`: the same by network."""
+
+    address: str
+    address6: str | None
+    public_address: str | None
+    control_port: int | None
+    ttl: int
+    sites: list[str]
+    networks: dict[str, list[str]]
+    checks: list[str]
+    names: list[NameView]
+    zones: list[ZoneView]
+
+
 def name_servers(model: Model) -> list[Host]:
     """Return the hosts with a name server: all edges, if the platform answers for its names."""
     return model.inventory.of("edge") if model.platform.dns else []
@@ -36,7 +79,7 @@ def zone_of(name: str, zones: Iterable[str]) -> str | None:
     return next((zone for zone in zones if name == zone or name.endswith(f".{zone}")), None)
 
 
-def dns_view(host: Host, model: Model) -> dict[str, Any] | None:
+def dns_view(host: Host, model: Model) -> DnsView | None:
     """Return the settings of an edge's name server; null without `platform_dns` and on other hosts."""
     dns = model.platform.dns
     if dns is None or not host.has("edge"):
@@ -94,7 +137,7 @@ def _accepts_challenges(model: Model) -> bool:
     return wanted and model.platform.firewall.enabled
 
 
-def _sites(sites: list[str], answer: str, check: Check, model: Model) -> dict[str, dict[str, list[str]]]:
+def _sites(sites: list[str], answer: str, check: Check, model: Model) -> dict[str, Addresses]:
     """Return the addresses of the edges by site, the server's own first; with the answer "all", as one site."""
     groups = {site: [site] for site in sites} if answer == "nearest" else {ALL_SITES: sites}
     if len(sites) > 1:
@@ -102,7 +145,7 @@ def _sites(sites: list[str], answer: str, check: Check, model: Model) -> dict[st
     return {name: _addresses(group, check, model) for name, group in groups.items()}
 
 
-def _addresses(sites: list[str], check: Check, model: Model) -> dict[str, list[str]]:
+def _addresses(sites: list[str], check: Check, model: Model) -> Addresses:
     """Return the addresses at which the edges of some sites receive requests, by IP version.
 
     IPv6 only if each of them has it: gdnsd leaves sites out if all their addresses of one version fail.

@@ -5,9 +5,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any
 
-from ..component import EVERY_OBSERVED_HOST, Certificate, Component, Listener, Model, on, target
+from ..component import EVERY_OBSERVED_HOST, Certificate, Component, Listener, Model, TargetView, on, target
 from ..model.platform.inventory import Host
 from .valkey import COMPONENT as VALKEY
 
@@ -22,7 +21,7 @@ def exporters_view(host: Host, model: Model) -> list[str]:
     return [listener.name for listener in COMPONENT.listeners_of(host, model)]
 
 
-def _targets(host: Host, _model: Model) -> Iterator[dict[str, Any]]:
+def _targets(host: Host, _model: Model) -> Iterator[TargetView]:
     """Return the target of the states of units. Inventories can disable the collector; the label prevents alerts."""
     yield target(host, UNITS, NODE_PORT, on_demand="true") | {"params": {"collect[]": [COLLECTOR]}}
 

@@ -4,10 +4,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from ..component import Certificate, Component, Listener, Model, on
-from ..model.platform.grafana import repository_view
+from ..model.platform.grafana import RepositoryView, repository_view
 from ..model.project_files import absolute
 
 
@@ -16,7 +14,7 @@ def dashboards_view(model: Model) -> list[str]:
     return [absolute(model.platform.project_dir, path) for path in model.platform.dashboards]
 
 
-def grafana_repository_view(model: Model) -> dict[str, Any] | None:
+def grafana_repository_view(model: Model) -> RepositoryView | None:
     """Return Grafana's package repository, if the inventory asks for it and has metrics."""
     platform = model.platform
     return (

@@ -5,14 +5,13 @@
 from __future__ import annotations
 
 import struct
-from dataclasses import asdict
-from typing import Any
+from typing import Literal, NotRequired, TypedDict
 
 from ..component import Certificate, Component, Listener, Model, allowed_clients, certificate_name, on
 from ..model.catalog.entries import Catalog
 from ..model.catalog.service import Service
 from ..model.catalog.service_names import health_host, main_hostname, metrics_socket
-from ..model.platform.gateway import gateway_view
+from ..model.platform.gateway import GatewayView, gateway_view
 from ..model.platform.inventory import Host, Inventory, own_site_first
 from ..model.platform.parameters import check_lines
 from ..model.platform.public_names import checks
@@ -27,7 +26,7 @@ from .postgres import (
     has_local_port,
     has_plain_port,
 )
-from .redis import local_ports
+from .redis import LocalPortsView, local_ports
 
 BALANCER_PORT = 7443
 ROUTER_ADDRESS, ROUTER_PORT = "127.0.0.1", 8080
@@ -88,7 +87,157 @@ MANAGED = {
 }
 
 
-def haproxy_view(host: Host, model: Model) -> dict[str, Any]:
+class ServerView(TypedDict):
+    """The load balancer of a host. `local`: in the caller's site. `own`: on the caller's host."""
+
+    name: str
+    address: str
+    port: int
+    local: bool
+    own: bool
+
+
+class RoutedView(TypedDict):
+    """A service with routes."""
+
+    name: str
+    routes: list[str]
+    hostnames: list[str]
+    redirect_from: list[str]
+    redirect_to: str
+    strip_prefix: bool
+    ingress: str | None
+    servers: list[ServerView]
+    health: str | None
+    max_bytes: int | None
+    idle_timeout_s: int | None
+
+
+class CheckView(TypedDict):
+    """A `Check` of public names."""
+
+    name: str
+    ingress: str
+    services: list[str]
+    writes: str | None
+
+
+class WriterView(TypedDict):
+    """A service that must be able to write."""
+
+    name: str
+    health_host: str
+    servers: list[ServerView]
+
+
+class SiteChecksView(TypedDict):
+    """What an edge must be able to do. `uplinks` and `edge`: addresses with ports."""
+
+    names: list[CheckView]
+    writers: list[WriterView]
+    uplinks: list[str]
+    edge: str
+
+
+class RouterView(TypedDict):
+    """The router of an edge. `public_names`: empty if it accepts any name."""
+
+    address: str
+    port: int
+    ingress_address: str | None
+    public_names: list[str]
+    services: list[RoutedView]
+    gateway: GatewayView
+    site_checks: SiteChecksView | None
+
+
+class BalancedView(TypedDict):
+    """A service of the host. `always`: the instances that run without load. `callers`: hosts."""
+
+    name: str
+    port: int | None
+    instances: int
+    always: int
+    spare_port: int | None
+    threads: int | None
+    concurrency: int | None
+    idle_timeout_s: int | None
+    health: str | None
+    health_host: str
+    callers: list[str]
+
+
+class BalancerView(TypedDict):
+    """The load balancer for the instances of a host."""
+
+    name: str
+    address: str
+    port: int
+    edges: list[str]
+    services: list[BalancedView]
+
+
+class CallListenerView(TypedDict):
+    """Where the services of a host call another one."""
+
+    service: str
+    address: str
+    port: int | None
+    servers: list[ServerView]
+    idle_timeout_s: int | None
+
+
+class PostgresNodeView(TypedDict):
+    """A node of Postgres."""
+
+    name: str
+    address: str
+    port: int
+    certificate_name: str
+
+
+class PostgresPortsView(TypedDict):
+    """The ports that lead to the databases. `startup`: the first message of a check, in hexadecimal."""
+
+    address: str
+    port: int
+    read_port: int
+    plain_address: NotRequired[str]
+    nodes: list[PostgresNodeView]
+    startup: str
+
+
+class InstanceView(TypedDict):
+    """The metrics of an instance, which has them at a port or a socket."""
+
+    name: str
+    path: str
+    instance_port: int | None
+    socket: str | None
+
+
+class MetricsView(TypedDict):
+    """Where scrapers read metrics."""
+
+    address: str
+    port: int
+    scrapers: list[str]
+    instances: list[InstanceView]
+
+
+class HaproxyView(TypedDict):
+    """The HAProxy of a host. `parameters`: further lines, by section."""
+
+    router: RouterView | None
+    balancer: BalancerView | None
+    listeners: list[CallListenerView]
+    postgres: PostgresPortsView | None
+    redis: LocalPortsView | None
+    metrics: MetricsView | None
+    parameters: dict[Literal["global", "defaults"], list[str]]
+
+
+def haproxy_view(host: Host, model: Model) -> HaproxyView:
     """Return a host's router (edges), load balancer and call listeners (app hosts); null or empty if it has none."""
     catalog, inventory = model.catalog, model.inventory
     return {
@@ -102,7 +251,7 @@ def haproxy_view(host: Host, model: Model) -> dict[str, Any]:
     }
 
 
-def _metrics(host: Host, catalog: Catalog, inventory: Inventory) -> dict[str, Any] | None:
+def _metrics(host: Host, catalog: Catalog, inventory: Inventory) -> MetricsView | None:
     """Return where scrapers read metrics of HAProxy and of a host's instances; null when nobody scrapes."""
     scrapers = allowed_clients(METRICS, inventory)
     if not scrapers:
@@ -126,7 +275,7 @@ def _metrics(host: Host, catalog: Catalog, inventory: Inventory) -> dict[str, An
     }
 
 
-def _servers(host: Host, service: str, catalog: Catalog, inventory: Inventory) -> list[dict[str, Any]]:
+def _servers(host: Host, service: str, catalog: Catalog, inventory: Inventory) -> list[ServerView]:
     """Return the load balancers of the hosts that run a service, those of the caller's site first."""
     balancers = own_site_first(inventory.in_group(catalog.services[service].hosts), host.site)
     return [
@@ -141,7 +290,7 @@ def _servers(host: Host, service: str, catalog: Catalog, inventory: Inventory) -
     ]
 
 
-def _router(host: Host, model: Model) -> dict[str, Any]:
+def _router(host: Host, model: Model) -> RouterView:
     catalog, inventory, platform = model.catalog, model.inventory, model.platform
     return {
         "address": ROUTER_ADDRESS,
@@ -175,7 +324,7 @@ def checks_edges(model: Model) -> bool:
     return model.platform.dns is not None or bool(model.platform.virtual_ips)
 
 
-def _site_checks(host: Host, model: Model) -> dict[str, Any] | None:
+def _site_checks(host: Host, model: Model) -> SiteChecksView | None:
     """Return what an edge must be able to do for users, by name; null if nobody asks."""
     if not checks_edges(model):
         return None
@@ -183,7 +332,12 @@ def _site_checks(host: Host, model: Model) -> dict[str, Any] | None:
     found = checks(catalog, model.platform).values()
     return {
         "names": [
-            {**asdict(check), "services": list(check.services)}
+            {
+                "name": check.name,
+                "ingress": check.ingress,
+                "services": list(check.services),
+                "writes": check.writes,
+            }
             for check in {check.name: check for check in found}.values()
         ],
         "writers": [
@@ -199,7 +353,7 @@ def _site_checks(host: Host, model: Model) -> dict[str, Any] | None:
     }
 
 
-def _balancer(host: Host, model: Model) -> dict[str, Any]:
+def _balancer(host: Host, model: Model) -> BalancerView:
     catalog, inventory = model.catalog, model.inventory
     local = [
         name for name in local_services(host, catalog, inventory) if catalog.services[name].port is not None
@@ -245,7 +399,7 @@ def callers(service: str, catalog: Catalog, inventory: Inventory) -> list[str]:
     return [name for name in inventory.hosts if name in allowed]
 
 
-def _listeners(host: Host, catalog: Catalog, inventory: Inventory) -> list[dict[str, Any]]:
+def _listeners(host: Host, catalog: Catalog, inventory: Inventory) -> list[CallListenerView]:
     local = local_services(host, catalog, inventory)
     called = {name for caller in local for name in catalog.services[caller].calls}
     return [
@@ -261,13 +415,12 @@ def _listeners(host: Host, catalog: Catalog, inventory: Inventory) -> list[dict[
     ]
 
 
-def _postgres(host: Host, model: Model) -> dict[str, Any]:
+def _postgres(host: Host, model: Model) -> PostgresPortsView:
     """Return the ports that lead to the databases, and the messages with which HAProxy finds the primary."""
-    return {
+    view: PostgresPortsView = {
         "address": LOCAL_ADDRESS,
         "port": LOCAL_PORT,
         "read_port": LOCAL_READ_PORT,
-        **({"plain_address": PLAIN_ADDRESS} if has_plain_port(host, model) else {}),
         "nodes": [
             {
                 "name": node.name,
@@ -279,6 +432,9 @@ def _postgres(host: Host, model: Model) -> dict[str, Any]:
         ],
         "startup": startup_message(user=POSTGRES_ROLE, database="postgres", application_name="haproxy").hex(),
     }
+    if has_plain_port(host, model):
+        view["plain_address"] = PLAIN_ADDRESS
+    return view
 
 
 def startup_message(**parameters: str) -> bytes:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from typing import Any
+from typing import NotRequired, TypedDict
 
 from ..component import Certificate, Component, Listener, Model, on
 from ..model.catalog.changes import interface
@@ -41,13 +41,109 @@ MANAGED = {
 }
 
 
-def nginx_view(host: Host, model: Model) -> dict[str, Any] | None:
+class SiteView(TypedDict):
+    """A static site. `has_static`: it also has the path of the services' static files."""
+
+    name: str
+    has_static: bool
+
+
+class LocationView(TypedDict):
+    """`match`: as NGINX writes it. `cached`: the service whose answers may be kept. `max_bytes`: of a request."""
+
+    match: str
+    cached: str | None
+    max_bytes: NotRequired[int | None]
+    missing: NotRequired[bool]
+    redirect: NotRequired[str]
+    site: NotRequired[SiteView]
+
+
+class FilesView(TypedDict):
+    """A path at which files are served: of the release of `service`, or of a `folder` in a `volume`."""
+
+    path: str
+    service: NotRequired[str]
+    volume: NotRequired[str]
+    folder: NotRequired[str]
+
+
+class RouteView(TypedDict):
+    """A route as a regular expression, and the name of its maintenance file."""
+
+    pattern: str
+    maintenance: str
+
+
+class VirtualHostView(TypedDict):
+    """A host name. `certificate`: if it has that of another one. `allow_from`: if not all networks reach it."""
+
+    name: str | None
+    locations: list[LocationView]
+    files: NotRequired[list[FilesView]]
+    routes: NotRequired[list[RouteView]]
+    certificate: NotRequired[str]
+    hidden_static: NotRequired[list[str]]
+    allow_from: NotRequired[list[str]]
+
+
+class UploadsView(TypedDict):
+    """A folder of a volume that NGINX reads, and the user who writes it."""
+
+    user: str
+    volume: str
+    folder: str
+
+
+class CdnView(TypedDict):
+    """The networks of a CDN, and the others that may send requests."""
+
+    networks: list[str]
+    client_header: str
+    allow: list[str]
+
+
+class NginxView(TypedDict):
+    """The NGINX of an edge. `locations`, `files`, `routes` and `hidden_static` are those of the public names."""
+
+    address: str
+    address6: str | None
+    public_address: str | None
+    virtual_addresses: list[str]
+    site_checks: bool
+    certificate_delay_s: int
+    public_names: list[str]
+    http_port: int
+    https_port: int
+    upstream: str
+    certificate: str
+    locations: list[LocationView]
+    files: list[FilesView]
+    routes: list[RouteView]
+    hidden_static: NotRequired[list[str]]
+    virtual_hosts: list[VirtualHostView]
+    sites: dict[str, str]
+    uploads: list[UploadsView]
+    longest_silence_s: int
+    cdn: CdnView | None
+    error_pages: dict[str, str]
+    directives: dict[str, list[str]]
+
+
+class MaintenanceView(TypedDict):
+    """By service the name of its maintenance file, and for other entries why they have none."""
+
+    files: dict[str, str]
+    refused: dict[str, str]
+
+
+def nginx_view(host: Host, model: Model) -> NginxView | None:
     """Return the settings of an edge's NGINX; null on other hosts."""
     if not host.has("edge"):
         return None
     services = behind_nginx(model.catalog)
     public = services.pop(None)
-    return {
+    view: NginxView = {
         "address": host.address,
         "address6": host.address6,
         "public_address": host.public_interface_address,
@@ -62,21 +158,9 @@ def nginx_view(host: Host, model: Model) -> dict[str, Any] | None:
         "locations": locations(public),
         "files": files(public),
         "routes": routes(public),
-        **_copies(public, model.catalog),
-        "virtual_hosts": [
-            {
-                "name": hostname,
-                "locations": locations(own),
-                "files": files(own),
-                "routes": routes(own),
-                **_certificate(hostname, model),
-                **_copies(own, model.catalog),
-                **_allowed(own),
-            }
-            for hostname, own in services.items()
-        ]
+        "virtual_hosts": [_virtual_host(hostname, own, model) for hostname, own in services.items()]
         + [
-            {"name": hostname, "locations": _redirected(service, model), **_copies({}, model.catalog)}
+            _redirecting_host(hostname, service, model)
             for service in model.catalog.services.values()
             if service.ingress == "nginx"
             for hostname in service.redirect_from
@@ -101,10 +185,13 @@ def nginx_view(host: Host, model: Model) -> dict[str, Any] | None:
             for context, lines in model.platform.nginx.items()
         },
     }
+    if hidden := _copies(public, model.catalog):
+        view["hidden_static"] = hidden
+    return view
 
 
-def maintenance_view(model: Model) -> dict[str, dict[str, str]]:
-    """Return by service the name of its maintenance file (``files``), and for other entries why they have none."""
+def maintenance_view(model: Model) -> MaintenanceView:
+    """Return which services can have a maintenance page."""
     services = model.catalog.services
     refused = {name: reason for name, service in services.items() if (reason := _no_maintenance(service))}
     return {
@@ -128,7 +215,7 @@ def _maintenance_file(name: str, services: Mapping[str, Service]) -> str:
     return services[name].renamed_from or name
 
 
-def routes(services: Mapping[str, Service]) -> list[dict[str, str]]:
+def routes(services: Mapping[str, Service]) -> list[RouteView]:
     """Return the routes of one host name as regular expressions, each with its maintenance file; the longest last."""
     owners = {route: name for name, service in services.items() for route in service.routes}
     return [
@@ -140,26 +227,39 @@ def routes(services: Mapping[str, Service]) -> list[dict[str, str]]:
     ]
 
 
-def _certificate(hostname: str | None, model: Model) -> dict[str, str]:
-    """Return whose certificate a name has, if it is that of another one: all previews share one."""
-    wildcard = preview_wildcard(model.platform)
-    return {"certificate": wildcard} if hostname and covers(wildcard, hostname) else {}
+def _virtual_host(hostname: str | None, services: Mapping[str, Service], model: Model) -> VirtualHostView:
+    """Return a host name with its services."""
+    view: VirtualHostView = {
+        "name": hostname,
+        "locations": locations(services),
+        "files": files(services),
+        "routes": routes(services),
+    }
+    # All previews share one certificate.
+    if hostname and covers(wildcard := preview_wildcard(model.platform), hostname):
+        view["certificate"] = wildcard
+    if hidden := _copies(services, model.catalog):
+        view["hidden_static"] = hidden
+    if given := [service.allow_from for service in services.values() if service.allow_from is not None]:
+        view["allow_from"] = sorted(set(given[0]))
+    return view
 
 
-def _copies(services: Mapping[str, Service], catalog: Catalog) -> dict[str, list[str]]:
-    """Return the copies and previews whose static files a host name with these services does not serve, if any."""
+def _redirecting_host(hostname: str, service: Service, model: Model) -> VirtualHostView:
+    """Return a name in `redirect_from` of a service."""
+    view: VirtualHostView = {"name": hostname, "locations": _redirected(service, model)}
+    if hidden := _copies({}, model.catalog):
+        view["hidden_static"] = hidden
+    return view
+
+
+def _copies(services: Mapping[str, Service], catalog: Catalog) -> list[str]:
+    """Return the copies and previews whose static files a host name with these services does not serve."""
     own = {catalog.service_of(name) for name in services}
-    others = [name for name, service in catalog.services.items() if service.copy_of and name not in own]
-    return {"hidden_static": others} if others else {}
+    return [name for name, service in catalog.services.items() if service.copy_of and name not in own]
 
 
-def _allowed(services: Mapping[str, Service]) -> dict[str, list[str]]:
-    """Return the networks that reach a host name with these services, if not all do."""
-    given = [service.allow_from for service in services.values() if service.allow_from is not None]
-    return {"allow_from": sorted(set(given[0]))} if given else {}
-
-
-def _redirected(service: Service, model: Model) -> list[dict[str, Any]]:
+def _redirected(service: Service, model: Model) -> list[LocationView]:
     """Return the locations of a name that leads to another one. The router redirects it, if it has the service."""
     if not service.static:
         return locations({})
@@ -175,7 +275,7 @@ def longest_silence(catalog: Catalog) -> int:
     return max([STREAM_SECONDS, *timeouts])
 
 
-def _cdn(model: Model) -> dict[str, Any] | None:
+def _cdn(model: Model) -> CdnView | None:
     """Return the CDN's networks, and the others that may send requests: the platform's hosts probe the edges."""
     cdn = model.platform.cdn
     if cdn is None:
@@ -186,15 +286,14 @@ def _cdn(model: Model) -> dict[str, Any] | None:
         for address in (host.address, host.address6, host.public)
         if address is not None
     ]
-    return {**cdn.model_dump(include={"networks", "client_header"}), "allow": [*cdn.allow, *hosts]}
+    return {"networks": list(cdn.networks), "client_header": cdn.client_header, "allow": [*cdn.allow, *hosts]}
 
 
-def locations(services: Mapping[str, Service]) -> list[dict[str, Any]]:
+def locations(services: Mapping[str, Service]) -> list[LocationView]:
     """Return NGINX's locations for the services of one host name.
 
-    ``match`` is as NGINX writes it, ``cached`` the service whose answers may be kept, ``max_bytes`` the largest request
-    if the service sets it. There is one location for every cached path, for every route of a service that sets a size
-    and of a static site, for every route of another service below them, and one for all else.
+    There is one for every cached path, for every route of a service that sets a size and of a static site, for every
+    route of another service below them, and one for all else.
     """
     cached = {path: name for name, service in services.items() for path in service.cache}
     owners = {route: name for name, service in services.items() for route in service.routes}
@@ -208,15 +307,15 @@ def locations(services: Mapping[str, Service]) -> list[dict[str, Any]]:
         if any(is_below(route, path) and other != name for path, other in special.items())
     ]
     return [
-        {"match": match, **_settings(path, match, services)}
+        _location(path, match, services)
         for path in sorted({*special, *kept_out, "/"})
         for match in _matches(path)
     ]
 
 
-def files(services: Mapping[str, Service]) -> list[dict[str, str]]:
+def files(services: Mapping[str, Service]) -> list[FilesView]:
     """Return the paths of one host name at which files are served: of a release (``service``), or of a volume."""
-    static = [
+    static: list[FilesView] = [
         {"path": path, "service": name} for name, service in services.items() for path in service.static_files
     ]
     return static + [
@@ -227,19 +326,20 @@ def files(services: Mapping[str, Service]) -> list[dict[str, str]]:
     ]
 
 
-def _settings(path: str, match: str, services: Mapping[str, Service]) -> dict[str, Any]:
+def _location(path: str, match: str, services: Mapping[str, Service]) -> LocationView:
     name = owner(path, services)
     if name is None:
         # The router does not know a host name that only static sites have.
-        only_sites = services and all(service.static for service in services.values())
-        return {"cached": None, "max_bytes": None, **({"missing": True} if only_sites else {})}
+        if services and all(service.static for service in services.values()):
+            return {"match": match, "cached": None, "max_bytes": None, "missing": True}
+        return {"match": match, "cached": None, "max_bytes": None}
     if services[name].static:
         if match.startswith("="):
-            return {"cached": None, "redirect": f"{path}/$is_args$args"}
+            return {"match": match, "cached": None, "redirect": f"{path}/$is_args$args"}
         has_static = owner(STATIC, services) == name and is_below(STATIC, path)
-        return {"cached": None, "site": {"name": name, "has_static": has_static}}
+        return {"match": match, "cached": None, "site": {"name": name, "has_static": has_static}}
     cached = any(is_below(path, kept) for kept in services[name].cache)
-    return {"cached": name if cached else None, "max_bytes": _max_bytes(services[name])}
+    return {"match": match, "cached": name if cached else None, "max_bytes": _max_bytes(services[name])}
 
 
 def _max_bytes(service: Service) -> int | None:

@@ -4,9 +4,18 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import TypedDict
 
-from ..component import EVERY_OBSERVED_HOST, Certificate, Component, Listener, Model, allowed_clients, target
+from ..component import (
+    EVERY_OBSERVED_HOST,
+    Certificate,
+    Component,
+    Listener,
+    Model,
+    TargetView,
+    allowed_clients,
+    target,
+)
 from ..model.catalog.entries import Catalog
 from ..model.platform.inventory import Host, Inventory, own_site_first
 from ..model.platform.leases import DATABASE as LEASES
@@ -20,15 +29,26 @@ METRICS_ROLE = "tandem_metrics"
 OWN_WORDS = ("user", "sslmode", "sslrootcert")
 
 
-def forwarded_target(
-    host: Host, component: str, listener: Listener, path: str = "/metrics"
-) -> dict[str, Any]:
+class ExporterView(TypedDict):
+    """The exporter of a host. A port is 0 if the host lacks it. `forwards`: ports of metrics, by component."""
+
+    address: str
+    scrapers: list[str]
+    balancer_port: int
+    monitor_port: int
+    postgres_node: bool
+    rabbitmq_node: bool
+    forwards: dict[str, int]
+    databases: dict[str, str]
+
+
+def forwarded_target(host: Host, component: str, listener: Listener, path: str = "/metrics") -> TargetView:
     """Return the scrape target of metrics on a loopback port, which the exporter forwards."""
     instance = f"{host.name}:{listener.port}" + ("" if path == "/metrics" else path)
     return target(host, listener.job or component, METRICS.port, f"/{component}{path}", instance=instance)
 
 
-def exporter_view(host: Host, model: Model) -> dict[str, Any] | None:
+def exporter_view(host: Host, model: Model) -> ExporterView | None:
     """Return the platform exporter's settings of a host; null when nobody scrapes."""
     catalog, inventory, client = model.catalog, model.inventory, model.profile.client
     scrapers = allowed_clients(METRICS, inventory)

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any
+from typing import NotRequired, TypedDict
 from urllib.parse import urlencode
 
 from ..component import CA_FILE, Certificate, Component, Listener, Model, on
@@ -15,6 +15,7 @@ from ..model.catalog.redis_instances import DATABASE as REDIS
 from ..model.catalog.redis_instances import instances
 from ..model.catalog.secret_references import reference
 from ..model.catalog.service import Service
+from ..model.catalog.service_credentials import SecretView
 from ..model.catalog.service_names import owner_role, runtime_role
 from ..model.platform.backups import ARCHIVE_SETTINGS
 from ..model.platform.inventory import Host, Inventory, own_site_first
@@ -53,7 +54,98 @@ MANAGED = {
 }
 
 
-def postgres_view(model: Model) -> dict[str, Any]:
+class ServerView(TypedDict):
+    """A node, or the monitor."""
+
+    host: str
+    name: str
+    address: str
+    site: str
+    port: int
+
+
+class ClientView(TypedDict):
+    """A client that logs in with the certificate of a component on a host."""
+
+    component: str
+    host: str
+    address: str
+
+
+class ExtensionView(TypedDict):
+    """An extension; `package` is empty if Postgres has it."""
+
+    name: str
+    package: str
+
+
+class DatabaseView(TypedDict):
+    """A database with its roles. `clients`: networks. `members`: further roles, with their limits of connections."""
+
+    name: str
+    owner: str
+    runtime: str
+    extensions: NotRequired[list[ExtensionView]]
+    init: list[str]
+    clients: list[str]
+    connection_limit: int
+    as_owner: NotRequired[bool]
+    behind_proxy: NotRequired[bool]
+    members: NotRequired[dict[str, int]]
+    agents: NotRequired[list[ClientView]]
+
+
+class ConnectionsView(TypedDict):
+    """How many connections the services need, and the largest pools."""
+
+    needed: int
+    pools: list[str]
+
+
+class PostgresView(TypedDict):
+    """The cluster. `networks`: by site."""
+
+    monitor: ServerView
+    nodes: list[ServerView]
+    observers: list[ClientView]
+    balancers: list[ClientView]
+    networks: dict[str, list[str]]
+    databases: list[DatabaseView]
+    parameters: dict[str, str]
+    connections: ConnectionsView
+    version: int
+    failover_version: str
+
+
+class LeaseView(TypedDict):
+    """How an entry reaches its lease."""
+
+    dsn: str
+    secret: SecretView
+
+
+class ServiceDatabaseView(TypedDict):
+    """The database of an entry. `other_urls` and `other_owner_urls`: by variable."""
+
+    name: str
+    owner: str
+    runtime: str
+    pool: int
+    as_owner: bool
+    migrate: list[str] | None
+    init_command: list[str] | None
+    init: list[str]
+    dsn: str
+    read_dsn: str
+    url: str
+    read_url: str | None
+    owner_dsn: str
+    owner_url: str
+    other_urls: dict[str, str]
+    other_owner_urls: dict[str, str]
+
+
+def postgres_view(model: Model) -> PostgresView:
     """Return monitor, nodes, databases and settings."""
     platform, catalog, inventory = model.platform, model.catalog, model.inventory
     connections = demand(catalog, inventory)
@@ -99,20 +191,18 @@ def has_plain_port(host: Host, model: Model) -> bool:
     return any(service.database and not service.database.tls for service in services)
 
 
-def _server(host: Host, port: int) -> dict[str, Any]:
+def _server(host: Host, port: int) -> ServerView:
     return {"host": host.name, "name": host.name, "address": host.address, "site": host.site, "port": port}
 
 
-def _databases(
-    service: str, catalog: Catalog, inventory: Inventory, project_dir: str
-) -> list[dict[str, Any]]:
+def _databases(service: str, catalog: Catalog, inventory: Inventory, project_dir: str) -> list[DatabaseView]:
     database = catalog.services[service].database
     if database is None or database.name is None:
         raise ValueError("a view of a database needs a completed entry")
     name = database.name
     groups = {process.hosts for process in catalog.processes(service).values() if process.database}
     clients = {host.name for group in groups for host in inventory.in_group(group)}
-    first = {
+    first: DatabaseView = {
         "name": name,
         "owner": owner_role(name),
         "runtime": runtime_role(name),
@@ -120,13 +210,15 @@ def _databases(
         "init": [absolute(project_dir, path) for path in database.init],
         "clients": [f"{host.address}/32" for host in inventory.hosts.values() if host.name in clients],
         "connection_limit": connection_limit(service, catalog, inventory),
-        **({"as_owner": True} if database.as_owner else {}),
-        **({} if database.tls else {"behind_proxy": True}),
     }
+    if database.as_owner:
+        first["as_owner"] = True
+    if not database.tls:
+        first["behind_proxy"] = True
     return [first, *(first | {"name": other, "init": []} for other in database.other_names.values())]
 
 
-def _leases(model: Model) -> list[dict[str, Any]]:
+def _leases(model: Model) -> list[DatabaseView]:
     """Return the platform's own database, in which hosts take leases, if an entry needs one.
 
     Each entry has a role of its own, by which it reaches only its own lease.
@@ -156,18 +248,25 @@ def runs_redis(model: Model) -> bool:
     return model.runs("redis", bool(instances(model.catalog)))
 
 
-def _redis(model: Model) -> list[dict[str, Any]]:
+def _redis(model: Model) -> list[DatabaseView]:
     """Return the database whose rows name the primaries of Redis, if that runs."""
-    agents = [
+    agents: list[ClientView] = [
         {"component": REDIS_AGENT, "host": host.name, "address": host.address}
         for host in model.inventory.of("data")
     ]
-    roles = {"owner": owner_role(REDIS), "runtime": runtime_role(REDIS)}
-    database = {"name": REDIS, **roles, "init": [], "clients": [], "connection_limit": 0, "agents": agents}
+    database: DatabaseView = {
+        "name": REDIS,
+        "owner": owner_role(REDIS),
+        "runtime": runtime_role(REDIS),
+        "init": [],
+        "clients": [],
+        "connection_limit": 0,
+        "agents": agents,
+    }
     return [database] if runs_redis(model) else []
 
 
-def lease_view(entry: str, host: Host, model: Model) -> dict[str, Any] | None:
+def lease_view(entry: str, host: Host, model: Model) -> LeaseView | None:
     """Return how an entry's host reaches its lease in the platform's database: connection string and secret."""
     if not takes_platform_lease(entry, model.catalog, model.inventory):
         return None
@@ -231,7 +330,9 @@ def local_url(database: str, user: str, port: int, application: str, tls: bool =
     return f"postgresql://{account}@{address}:{port}/{database}?{query}"
 
 
-def service_database(service_name: str, service: Service, host: Host, model: Model) -> dict[str, Any] | None:
+def service_database(
+    service_name: str, service: Service, host: Host, model: Model
+) -> ServiceDatabaseView | None:
     """Return the database of an entry: roles, migrations, and a connection string for each role."""
     database = service.database
     if database is None or database.name is None:

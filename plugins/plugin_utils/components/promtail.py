@@ -5,16 +5,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any
 
-from ..component import Certificate, Component, Listener, Model, target
+from ..component import Certificate, Component, Listener, Model, TargetView, target
 from ..model.platform.inventory import Host
 from .logs import PROMTAIL_PORT, log_hosts, sends_logs
 
 PORT = Listener("metrics", PROMTAIL_PORT, {"metrics": ("obs",)}, last_port=PROMTAIL_PORT + 3)
 
 
-def _targets(host: Host, model: Model) -> Iterator[dict[str, Any]]:
+def _targets(host: Host, model: Model) -> Iterator[TargetView]:
     for port, _ in zip(PORT.ports, log_hosts(model.inventory), strict=False):
         yield target(host, "promtail", port)
 

@@ -14,16 +14,18 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Any
+from typing import NotRequired, TypedDict
 
-from ..component import CA_FILE, Certificate, Component, Listener, Model, Placement
+from ..component import CA_FILE, Certificate, Component, Listener, Model, Placement, TargetView
 from ..model.catalog.entries import Catalog
 from ..model.catalog.events import Consumption
 from ..model.catalog.secret_references import reference
 from ..model.catalog.service import Service
+from ..model.catalog.service_credentials import SecretView
 from ..model.catalog.service_names import broker_secret, broker_user, queue_name
 from ..model.platform.inventory import Host, Inventory, own_site_first
 from ..model.platform.parameters import as_text, check_parameters
+from ..model.schema import Dumped
 from ..problems import Report
 from .platform_exporter import forwarded_target
 
@@ -63,7 +65,75 @@ MANAGED = {
 }
 
 
-def rabbitmq_view(model: Model) -> dict[str, Any]:
+Policy = dict[str, str | int]
+
+
+class NodeView(TypedDict):
+    """A node of the cluster."""
+
+    host: str
+    name: str
+    address: str
+    site: str
+
+
+class ExchangeView(TypedDict):
+    """An exchange. `former_type`: the one that it had in the first release."""
+
+    name: str
+    type: str
+    former_type: NotRequired[str]
+
+
+class QueueView(TypedDict):
+    """A quorum queue."""
+
+    name: str
+    policy: Policy
+
+
+class BindingView(TypedDict):
+    """A binding of a queue."""
+
+    exchange: str
+    queue: str
+    routing_key: str
+
+
+class VhostView(TypedDict):
+    """The virtual host of a service with `broker: own`."""
+
+    name: str
+    user: str
+    policy: Policy
+
+
+class UserView(TypedDict):
+    """A user, with its permissions as regular expressions; `routing_keys` by exchange."""
+
+    name: str
+    secret: str
+    configure: str
+    write: str
+    read: str
+    routing_keys: dict[str, str]
+
+
+class RabbitmqView(TypedDict):
+    """The cluster, and the objects in it."""
+
+    nodes: list[NodeView]
+    vhost: str
+    exchanges: list[ExchangeView]
+    queues: list[QueueView]
+    bindings: list[BindingView]
+    own_vhosts: list[VhostView]
+    users: list[UserView]
+    timeouts: Dumped
+    parameters: dict[str, str]
+
+
+def rabbitmq_view(model: Model) -> RabbitmqView:
     """Return the nodes, and every object that the catalog's events need."""
     catalog, inventory, platform = model.catalog, model.inventory, model.platform
     events = {event: None for service in catalog.services.values() for event in service.publishes}
@@ -75,9 +145,9 @@ def rabbitmq_view(model: Model) -> dict[str, Any]:
         ],
         "vhost": VHOST,
         "exchanges": [
-            *({"name": event, "type": "fanout"} for event in events),
+            *(ExchangeView(name=event, type="fanout") for event in events),
             *(
-                {"name": name, "type": "topic", "former_type": former}
+                ExchangeView(name=name, type="topic", former_type=former)
                 for name, former in FORMER_TYPES.items()
                 if queues
             ),
@@ -116,7 +186,7 @@ def broker_hosts(model: Model) -> list[Host]:
     return hosts if len(hosts) != 2 else model.inventory.of("witness")
 
 
-def _task_timeout(parameters: Mapping[str, Any]) -> int:
+def _task_timeout(parameters: Mapping[str, object]) -> int:
     """Return the timeout in own virtual hosts; a value that an inventory sets for all consumers applies there, too."""
     value = str(parameters.get("consumer_timeout", ""))
     return int(value) if value.isdecimal() else TASK_TIMEOUT_MS
@@ -132,7 +202,7 @@ def _queues(catalog: Catalog, inventory: Inventory) -> Iterator[tuple[str, str, 
                 yield service, event, queue_name(service, event, site), consumption
 
 
-def _queues_of(name: str, consumption: Consumption) -> list[dict[str, Any]]:
+def _queues_of(name: str, consumption: Consumption) -> list[QueueView]:
     """Return a consumer's queue, the one of its dead letters, and those in which its retries wait."""
     return [
         {
@@ -154,22 +224,22 @@ def _queues_of(name: str, consumption: Consumption) -> list[dict[str, Any]]:
             },
         },
         *(
-            {
-                "name": f"{retry}:{name}",
+            QueueView(
+                name=f"{retry}:{name}",
                 # The default exchange leads to the queue that the routing key names.
-                "policy": {
+                policy={
                     "message-ttl": milliseconds,
                     "dead-letter-exchange": "",
                     "dead-letter-routing-key": name,
                     **SAFE,
                 },
-            }
+            )
             for retry, milliseconds in RETRIES.items()
         ),
     ]
 
 
-def _bindings(event: str, name: str) -> list[dict[str, str]]:
+def _bindings(event: str, name: str) -> list[BindingView]:
     """Return the bindings of the queues of one consumer."""
     return [
         _binding(event, name),
@@ -178,15 +248,15 @@ def _bindings(event: str, name: str) -> list[dict[str, str]]:
     ]
 
 
-def _binding(exchange: str, queue: str, routing_key: str = "") -> dict[str, str]:
+def _binding(exchange: str, queue: str, routing_key: str = "") -> BindingView:
     return {"exchange": exchange, "queue": queue, "routing_key": routing_key}
 
 
 def _users(
     catalog: Catalog, queues: list[tuple[str, str, str, Consumption]], generation: int
-) -> list[dict[str, Any]]:
+) -> list[UserView]:
     """Return one user per service that uses the broker; its parts use the same."""
-    users = []
+    users: list[UserView] = []
     for service in catalog.services:
         events = {
             event: None for process in catalog.processes(service).values() for event in process.publishes
@@ -249,7 +319,7 @@ def broker_environment(service: str, entry: Service, host: Host, model: Model) -
     }
 
 
-def broker_secrets(service: str, entry: Service, model: Model) -> list[dict[str, Any]]:
+def broker_secrets(service: str, entry: Service, model: Model) -> list[SecretView]:
     """Return the credential of an entry that uses the broker."""
     if not entry.uses_broker:
         return []
@@ -258,7 +328,7 @@ def broker_secrets(service: str, entry: Service, model: Model) -> list[dict[str,
     return [{"name": "broker_password", "path": path, "kind": "random", "public": False, "user": user}]
 
 
-def _queue_metrics(host: Host, _model: Model) -> Iterator[dict[str, Any]]:
+def _queue_metrics(host: Host, _model: Model) -> Iterator[TargetView]:
     found = forwarded_target(host, "rabbitmq", METRICS, "/metrics/detailed")
     yield found | {"scrape": "rabbitmq-queues", "params": {"family": QUEUE_FAMILIES}}
 

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any
+from typing import TypedDict
 
 from ..component import (
     CA_FILE,
@@ -21,6 +21,7 @@ from ..model.catalog.redis import in_bytes
 from ..model.catalog.redis_instances import DATABASE, Instance, check_redis, instance_of, instances
 from ..model.catalog.secret_references import reference
 from ..model.catalog.service import Service
+from ..model.catalog.service_credentials import SecretView
 from ..model.catalog.service_names import REDIS_KEY, owner_role
 from ..model.platform.inventory import Host
 from ..model.rules.link_rules import local_services
@@ -31,11 +32,54 @@ USER = "tandem-redis"
 OF_CHECKS = "redis/tandem_check"  # the password of HAProxy, in the secret store
 
 
+class PortView(TypedDict):
+    """The port of an instance."""
+
+    name: str
+    port: int
+
+
+class InstanceView(PortView):
+    """An instance, with the paths of its passwords in the secret store."""
+
+    memory_bytes: int
+    evict: bool
+    fsync: str
+    secret: str
+    replica_secret: str
+
+
+class RedisView(TypedDict):
+    """`hosts`: addresses by name. `names`: instances by service. `postgres`: parameters of libpq."""
+
+    hosts: dict[str, str]
+    instances: list[InstanceView]
+    names: dict[str, str]
+    postgres: dict[str, str | int]
+
+
+class NodeView(TypedDict):
+    """A host with copies of the instances."""
+
+    name: str
+    address: str
+    certificate_name: str
+
+
+class LocalPortsView(TypedDict):
+    """Where HAProxy listens for the instances, and the hosts that it checks with the password `secret`."""
+
+    address: str
+    secret: str
+    instances: list[PortView]
+    nodes: list[NodeView]
+
+
 def _replica_secret(instance: Instance) -> str:
     return f"redis/{instance.name}/replica"
 
 
-def redis_view(model: Model) -> dict[str, Any]:
+def redis_view(model: Model) -> RedisView:
     """Return the hosts, the instances, their names by service, and how the agents reach Postgres."""
     found, client = instances(model.catalog), model.profile.client
     return {
@@ -66,7 +110,7 @@ def redis_view(model: Model) -> dict[str, Any]:
     }
 
 
-def local_ports(host: Host, model: Model) -> dict[str, Any] | None:
+def local_ports(host: Host, model: Model) -> LocalPortsView | None:
     """Return for HAProxy the ports that lead to the instances of a host's services; null without any."""
     catalog = model.catalog
     local = [name for name in local_services(host, catalog, model.inventory) if catalog.services[name].redis]
@@ -105,7 +149,7 @@ def _environment(owner: str, entry: Service, _host: Host, _model: Model) -> dict
     }
 
 
-def _secrets(owner: str, entry: Service, _model: Model) -> list[dict[str, Any]]:
+def _secrets(owner: str, entry: Service, _model: Model) -> list[SecretView]:
     instance = instance_of(owner, entry)
     return (
         [{"name": REDIS_KEY, "path": instance.secret, "kind": "random", "public": False}] if instance else []

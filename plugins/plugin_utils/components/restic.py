@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from pathlib import PurePosixPath
-from typing import Any
+from typing import TypedDict
 
 from ..component import Certificate, Component, Listener, Model, Placement
 from ..model.catalog.redis_instances import backup_folder, instances
@@ -16,6 +16,23 @@ from ..model.rules.link_rules import local_services
 from .pgbackrest import backups_view
 
 DAYS_PER_FULL_BACKUP = 7
+
+
+class VolumeView(TypedDict):
+    """A folder that is backed up, and by host the services that use it."""
+
+    folder: str
+    hosts: dict[str, list[str]]
+
+
+class ResticView(TypedDict):
+    """The `folders` of a host go to the hosts `repositories`. It keeps the backups of the hosts `clients`."""
+
+    folders: list[str]
+    repositories: list[str]
+    clients: list[str]
+    time: str
+    keep_days: int
 
 
 def folders_of(host: Host, model: Model) -> list[str]:
@@ -29,13 +46,13 @@ def folders_of(host: Host, model: Model) -> list[str]:
     return sorted({*dumps, *(folder for service in local for folder in backed_up(service))})
 
 
-def volumes_view(model: Model) -> dict[str, dict[str, Any]]:
+def volumes_view(model: Model) -> dict[str, VolumeView]:
     """Return by SERVICE:PATH the volumes that are backed up: the folder, and by host the services that use it.
 
     PATH is the one that the service sees, or else the folder on the host.
     """
-    by_folder: dict[str, dict[str, Any]] = {}
-    by_target: dict[str, dict[str, Any]] = {}
+    by_folder: dict[str, VolumeView] = {}
+    by_target: dict[str, VolumeView] = {}
     for name, service in model.catalog.services.items():
         for volume in service.volumes:
             folder, target, options = volume.split(":")
@@ -70,7 +87,7 @@ def clients_of(model: Model) -> list[str]:
     return [host.name for host in model.inventory.hosts.values() if folders_of(host, model)]
 
 
-def restic_view(host: Host, model: Model) -> dict[str, Any]:
+def restic_view(host: Host, model: Model) -> ResticView:
     """Return what a host backs up and where, and the hosts whose backups it keeps."""
     backups = backups_view(model)
     clients = clients_of(model)

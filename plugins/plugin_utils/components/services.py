@@ -5,15 +5,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any
+from typing import NotRequired, TypedDict
 
-from ..component import Component, Model, on, target
-from ..model.catalog.autoscaling import autoscale_view
+from ..component import Component, Model, TargetView, on, target
+from ..model.catalog.autoscaling import AutoscaleView, autoscale_view
 from ..model.catalog.changes import interface
 from ..model.catalog.entries import Catalog
 from ..model.catalog.redis_instances import instance_of
 from ..model.catalog.service import Service, mounts
-from ..model.catalog.service_credentials import internal_tokens, secret_view
+from ..model.catalog.service_credentials import SecretView, internal_tokens, secret_view
 from ..model.catalog.service_names import (
     REPLACEABLE_NAMES,
     health_host,
@@ -25,21 +25,88 @@ from ..model.catalog.values import BACKED_UP
 from ..model.platform.inventory import Host
 from ..model.project_files import absolute
 from ..model.rules.copy_rules import is_isolated
-from ..model.rules.image_rules import image_view
+from ..model.rules.image_rules import ImageView, image_view
 from ..model.rules.link_rules import called_urls, local_services
+from ..model.schema import Dumped
 from .haproxy import METRICS_PORT
-from .postgres import LOCAL_PORT, LOCAL_READ_PORT, lease_view, service_database
+from .postgres import (
+    LOCAL_PORT,
+    LOCAL_READ_PORT,
+    LeaseView,
+    ServiceDatabaseView,
+    lease_view,
+    service_database,
+)
 
 LOOPBACK = "127.0.0.1"
 
 
-def service_views(host: Host, model: Model) -> list[dict[str, Any]]:
+class ScheduleView(TypedDict):
+    """When a timer runs: systemd's calendar, where, what happens to missed runs, and how long at most."""
+
+    calendar: str
+    run_on: str | None
+    missed: str | None
+    timeout_s: int | None
+
+
+class ServiceView(TypedDict):
+    """An entry of the catalog on a host, as the role `service` gets it. Its README describes the keys."""
+
+    name: str
+    user: str
+    unit: str
+    interface: str
+    bind: str
+    port: int | None
+    instances: int
+    spare_port: int | None
+    autoscale: AutoscaleView | None
+    wsgi: str | None
+    command: list[str] | None
+    release_of: str | None
+    schedule: ScheduleView | None
+    lease: LeaseView | None
+    threads: int | None
+    restart: str
+    manager: str
+    limits: Dumped
+    logging: Dumped
+    environment: dict[str, str]
+    default_environment: dict[str, str]
+    env_files: list[str]
+    secrets: list[SecretView]
+    volumes: list[str]
+    packages: list[str]
+    working_dir: str | None
+    writable: list[str]
+    jit: bool
+    whole_proc: bool
+    health: str | None
+    canary: Dumped | None
+    health_host: str
+    depends_on: list[str]
+    boot_after: list[str]
+    database: ServiceDatabaseView | None
+    image: NotRequired[ImageView]
+    isolated: NotRequired[bool]
+
+
+class VolumeView(TypedDict):
+    """A folder that a service writes, its Unix user, and its hosts."""
+
+    folder: str
+    user: str
+    hosts: list[str]
+
+
+def service_views(host: Host, model: Model) -> list[ServiceView]:
     """Return the views of a host's services, in start order."""
     local = local_services(host, model.catalog, model.inventory)
     return [_view(name, host, local, model) for name in local]
 
 
-def _view(name: str, host: Host, local: list[str], model: Model) -> dict[str, Any]:
+def _view(name: str, host: Host, local: list[str], model: Model) -> ServiceView:
     catalog, platform = model.catalog, model.platform
     service, owner = catalog.services[name], catalog.service_of(name)
     database = service_database(name, service, host, model)
@@ -59,7 +126,7 @@ def _view(name: str, host: Host, local: list[str], model: Model) -> dict[str, An
     }
     replaceable = {*REPLACEABLE_NAMES, *replaceable_names(service)}
     defaults = {key: value for key, value in provided.items() if key in replaceable}
-    return {
+    view: ServiceView = {
         "name": name,
         "user": unix_user(name, service),
         "unit": name,
@@ -107,9 +174,12 @@ def _view(name: str, host: Host, local: list[str], model: Model) -> dict[str, An
         "depends_on": [needed for needed in service.depends_on if needed in local],
         "boot_after": _boot_after(name, local, catalog),
         "database": database,
-        **image_view(service, _local_ports(owner, service)),
-        **({"isolated": True} if is_isolated(name, catalog) else {}),
     }
+    if service.image is not None:
+        view["image"] = image_view(service, _local_ports(owner, service))
+    if is_isolated(name, catalog):
+        view["isolated"] = True
+    return view
 
 
 def _local_ports(owner: str, service: Service) -> Iterator[int]:
@@ -127,8 +197,7 @@ def _boot_after(name: str, local: list[str], catalog: Catalog) -> list[str]:
     return ["haproxy.service", "nginx.service"] if is_early else ["tandem-serving.service"]
 
 
-def _schedule(service: Service) -> dict[str, Any] | None:
-    """Return when a timer runs: systemd's calendar, where, what happens to missed runs, and how long at most."""
+def _schedule(service: Service) -> ScheduleView | None:
     if service.schedule is None:
         return None
     return {
@@ -139,7 +208,7 @@ def _schedule(service: Service) -> dict[str, Any] | None:
     }
 
 
-def _database_environment(service: Service, database: dict[str, Any] | None) -> dict[str, str]:
+def _database_environment(service: Service, database: ServiceDatabaseView | None) -> dict[str, str]:
     if database is None:
         return {}
     return {
@@ -152,7 +221,7 @@ def _database_environment(service: Service, database: dict[str, Any] | None) -> 
     }
 
 
-def instance_targets(host: Host, model: Model) -> Iterator[dict[str, Any]]:
+def instance_targets(host: Host, model: Model) -> Iterator[TargetView]:
     """Return the scrape targets of a host's instances, behind its HAProxy; a timer has none."""
     for name in local_services(host, model.catalog, model.inventory):
         service = model.catalog.services[name]
@@ -172,9 +241,9 @@ def instance_targets(host: Host, model: Model) -> Iterator[dict[str, Any]]:
             yield target(host, "service", METRICS_PORT, f"/service/{name}/{number}", **labels)
 
 
-def writable_volumes(model: Model) -> dict[str, dict[str, Any]]:
-    """Return folder, Unix user and hosts of the volumes that services write, by SERVICE:FOLDER and SERVICE:TARGET."""
-    found: dict[str, dict[str, Any]] = {}
+def writable_volumes(model: Model) -> dict[str, VolumeView]:
+    """Return the volumes that services write, by SERVICE:FOLDER and SERVICE:TARGET."""
+    found: dict[str, VolumeView] = {}
     for name, service in model.catalog.services.items():
         for mount in (mount for mount in mounts(service) if mount.is_writable):
             key = f"{model.catalog.service_of(name)}:{mount.source}"

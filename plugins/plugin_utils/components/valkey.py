@@ -7,12 +7,13 @@ One instance per site, each on its own: it holds copies only, so nothing is repl
 
 from __future__ import annotations
 
-from typing import Any
+from typing import TypedDict
 
 from ..component import CA_FILE, Certificate, Component, Listener, Model, Placement
 from ..model.catalog.entries import Catalog
 from ..model.catalog.secret_references import reference
 from ..model.catalog.service import Service
+from ..model.catalog.service_credentials import SecretView
 from ..model.catalog.service_names import valkey_secret
 from ..model.platform.inventory import Host, own_site_first
 from ..model.platform.parameters import as_text, check_parameters
@@ -34,7 +35,32 @@ MANAGED = {
 }
 
 
-def valkey_view(model: Model) -> dict[str, Any]:
+class InstanceView(TypedDict):
+    """The instance of a site."""
+
+    host: str
+    address: str
+    site: str
+    port: int
+
+
+class UserView(TypedDict):
+    """A service, and the path of its password in the secret store."""
+
+    name: str
+    secret: str
+
+
+class ValkeyView(TypedDict):
+    """All instances and their users."""
+
+    instances: list[InstanceView]
+    users: list[UserView]
+    exporter: str
+    parameters: dict[str, str]
+
+
+def valkey_view(model: Model) -> ValkeyView:
     """Return the instances, one per site, and the services that use them."""
     catalog, instances = model.catalog, valkey_hosts(model)
     return {
@@ -79,7 +105,7 @@ def valkey_environment(service: str, entry: Service, host: Host, model: Model) -
     }
 
 
-def valkey_secrets(service: str, entry: Service, _model: Model) -> list[dict[str, Any]]:
+def valkey_secrets(service: str, entry: Service, _model: Model) -> list[SecretView]:
     """Return the credential of an entry with ``valkey: true``."""
     if not entry.valkey:
         return []

@@ -5,16 +5,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any
 
-from ..component import Certificate, Component, Listener, Model, target
+from ..component import Certificate, Component, Listener, Model, TargetView, target
 from ..model.platform.inventory import CLASSES, Host
 from .logs import VICTORIALOGS_PORT, log_hosts, stores_logs
 
 JOB = "victorialogs"
 
 
-def _targets(host: Host, _model: Model) -> Iterator[dict[str, Any]]:
+def _targets(host: Host, _model: Model) -> Iterator[TargetView]:
     """The label prevents alerts while no package and no archive of VictoriaLogs is available; LogStoreDown remains."""
     yield target(host, JOB, VICTORIALOGS_PORT, on_demand="true")
 

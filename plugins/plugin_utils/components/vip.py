@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import ipaddress
-from typing import Any
+from typing import TypedDict
 
 from ..component import Component, Listener, Model, Placement
 from ..model.platform.dns import VirtualIp
@@ -13,14 +13,26 @@ from ..model.platform.inventory import Host
 from ..problems import Report, did_you_mean, listing, shown
 
 
-def vip_view(host: Host, model: Model) -> dict[str, Any] | None:
+class VipView(TypedDict):
+    """A virtual IP, and the addresses of the edges that share it."""
+
+    address: str
+    address6: str | None
+    router_id: int
+    own_address: str
+    peers: list[str]
+
+
+def vip_view(host: Host, model: Model) -> VipView | None:
     """Return the virtual IP that an edge can take over; null without one."""
     virtual = model.platform.virtual_ips.get(host.site)
     if virtual is None or not host.has("edge"):
         return None
     edges = [edge for edge in model.inventory.of("edge") if edge.site == host.site]
     return {
-        **virtual.model_dump(),
+        "address": virtual.address,
+        "address6": virtual.address6,
+        "router_id": virtual.router_id,
         "own_address": host.address,
         "peers": [edge.address for edge in edges if edge.name != host.name],
     }

@@ -14,6 +14,8 @@ from ..problems import Problem, did_you_mean, listing, shown
 
 Location = tuple[str | int, ...]
 Entry = TypeVar("Entry", bound="Strict")
+# In a view: validated settings as users wrote them, from `model_dump()`. Their model has the keys and types.
+Dumped = dict[str, Any]
 
 
 class Strict(BaseModel):

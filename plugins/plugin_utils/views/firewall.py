@@ -6,14 +6,26 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterable
-from typing import Any
+from typing import NotRequired, TypedDict
 
 from ..component import Listener, Model
 from ..model.platform.inventory import Host
 
 
-def firewall_view(host: Host, model: Model) -> list[dict[str, Any]]:
-    """Return the rules: ports, protocol, the source networks by IP version, and a comment."""
+class InputRuleView(TypedDict):
+    """Ports, and the networks that may connect to them. `only_root` and `tracked`: as in `Listener`."""
+
+    ports: str
+    protocol: str
+    ipv4: list[str]
+    ipv6: list[str]
+    comment: str
+    only_root: NotRequired[bool]
+    tracked: NotRequired[bool]
+
+
+def firewall_view(host: Host, model: Model) -> list[InputRuleView]:
+    """Return the rules of a host."""
     settings = model.platform.firewall
     # Both, so that SSH can move from one port to another.
     ports = dict.fromkeys(port for port in (settings.ssh_port, host.ssh_port) if port)
@@ -44,7 +56,7 @@ def _sources(listener: Listener, model: Model) -> list[str]:
     return [*addresses, *(model.platform.firewall.operators if listener.operators else ())]
 
 
-def _rule(first: int, last: int, protocol: str, networks: Iterable[str], comment: str) -> dict[str, Any]:
+def _rule(first: int, last: int, protocol: str, networks: Iterable[str], comment: str) -> InputRuleView:
     parsed = [ipaddress.ip_network(network) for network in networks]
     return {
         "ports": str(first) if first == last else f"{first}-{last}",

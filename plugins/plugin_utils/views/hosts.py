@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Any
+from typing import NotRequired, TypedDict
 
 from ..component import Certificate, Component, Model, certificate_name
 from ..model.platform.inventory import Host, Inventory
@@ -16,7 +16,39 @@ from ..model.project_files import absolute
 COMMON_NAME_LENGTH = 64  # X.520's limit
 
 
-def host_view(host: Host) -> dict[str, Any]:
+class HostView(TypedDict):
+    """A host. `classes`: its groups that the platform knows."""
+
+    site: str
+    address: str
+    address6: str | None
+    public_address: str
+    fqdn: str
+    classes: list[str]
+
+
+class NamesView(TypedDict):
+    """A line of /etc/hosts."""
+
+    address: str
+    names: list[str]
+
+
+class CertificateView(TypedDict):
+    """A certificate of a host. `provided`: the user's own files. `replaced_on_host`: by one of a public CA."""
+
+    name: str
+    common_name: str
+    component: str | None
+    subject_alt_names: list[str]
+    usages: list[str]
+    owner: str | None
+    group: str | None
+    provided: dict[str, str] | None
+    replaced_on_host: NotRequired[bool]
+
+
+def host_view(host: Host) -> HostView:
     """Return what is known of one host."""
     return {
         "site": host.site,
@@ -28,7 +60,7 @@ def host_view(host: Host) -> dict[str, Any]:
     }
 
 
-def etc_hosts_view(inventory: Inventory) -> list[dict[str, Any]]:
+def etc_hosts_view(inventory: Inventory) -> list[NamesView]:
     """Return every host's address and names, the full one first.
 
     Only IPv4: load balancers and databases listen there; a name with both would cost a refused connection first.
@@ -36,7 +68,7 @@ def etc_hosts_view(inventory: Inventory) -> list[dict[str, Any]]:
     return [{"address": host.address, "names": [host.fqdn, host.name]} for host in inventory.hosts.values()]
 
 
-def certificates_view(host: Host, model: Model) -> list[dict[str, Any]]:
+def certificates_view(host: Host, model: Model) -> list[CertificateView]:
     """Return the certificates that a host's components present."""
     return [
         _public(certificate, model) if certificate.public else _internal(certificate, host)
@@ -56,7 +88,7 @@ def certificate_units(components: Iterable[Component]) -> dict[str, list[str]]:
     }
 
 
-def _internal(certificate: Certificate, host: Host) -> dict[str, Any]:
+def _internal(certificate: Certificate, host: Host) -> CertificateView:
     """Return the certificate of a component on its host."""
     name, user = certificate.name, certificate.user or certificate.name
     addresses = [address for address in (host.address, host.address6) if address is not None]
@@ -86,7 +118,7 @@ def edge_certificate_view(platform: Platform) -> dict[str, str] | None:
     return {key: absolute(platform.project_dir, path) for key, path in own.model_dump().items()}
 
 
-def _public(certificate: Certificate, model: Model) -> dict[str, Any]:
+def _public(certificate: Certificate, model: Model) -> CertificateView:
     """Return the certificate of all public names."""
     names = certified_names(model.catalog, model.platform)
     short = [name for name in names if len(name) <= COMMON_NAME_LENGTH]

@@ -5,9 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import Any
+from typing import TypedDict
 
-from ..component import Component, Model, target
+from ..component import Component, Model, TargetView, target
 from ..components.alertmanager import PORT as ALERTMANAGER_PORT
 from ..components.dns import QUERIES, name_servers
 from ..components.platform_exporter import forwarded_target
@@ -17,6 +17,41 @@ from ..model.platform.inventory import Host
 from ..model.platform.settings import Platform
 
 EDGE_PAGE = "/.well-known/tandem/edge"
+
+
+class ProbeView(TypedDict):
+    """A request of the blackbox exporter: to `url`, with the host name `name`."""
+
+    job: str
+    module: str
+    probe: str
+    host: str
+    site: str
+    url: str
+    name: str
+    labels: dict[str, str]
+
+
+class LoginView(TypedDict):
+    """A user, and the path of its password in the secret store."""
+
+    username: str
+    secret: str
+
+
+class MetricsView(TypedDict):
+    """What the hosts `scrapers` read.
+
+    `credentials`: by scrape configuration, where a certificate is not enough. `probe_zone`: what the probes of name
+    servers ask for; empty if there are none.
+    """
+
+    scrapers: list[str]
+    targets: list[TargetView]
+    alertmanagers: list[str]
+    probes: list[ProbeView]
+    probe_zone: str
+    credentials: dict[str, LoginView]
 
 
 def scrape_jobs(components: Iterable[Component]) -> frozenset[str]:
@@ -29,12 +64,8 @@ def scrape_jobs(components: Iterable[Component]) -> frozenset[str]:
     )
 
 
-def metrics_view(model: Model) -> dict[str, Any]:
-    """Return scrapers, targets, Alertmanagers and probes, all empty without observing hosts.
-
-    ``credentials``: by scrape configuration, where a certificate is not enough. ``probe_zone``: what the probes of name
-    servers ask for; empty if there are none.
-    """
+def metrics_view(model: Model) -> MetricsView:
+    """Return scrapers, targets, Alertmanagers and probes, all empty without observing hosts."""
     scrapers = model.inventory.of("obs")
     hosts = list(model.inventory.hosts.values()) if scrapers else []
     servers = name_servers(model) if scrapers else []
@@ -56,7 +87,7 @@ def metrics_view(model: Model) -> dict[str, Any]:
     }
 
 
-def _targets(host: Host, model: Model) -> Iterator[dict[str, Any]]:
+def _targets(host: Host, model: Model) -> Iterator[TargetView]:
     for component in model.components:
         for listener in component.listeners_of(host, model):
             if listener.job:
@@ -70,7 +101,7 @@ def _targets(host: Host, model: Model) -> Iterator[dict[str, Any]]:
             yield from component.targets(host, model)
 
 
-def _probes(host: Host, catalog: Catalog, platform: Platform) -> Iterator[dict[str, Any]]:
+def _probes(host: Host, catalog: Catalog, platform: Platform) -> Iterator[ProbeView]:
     """Pages asked for through one edge, as a user would: its address, the public name."""
     name = platform.public_names[0]
     for path in probe_paths(catalog, platform):
@@ -86,7 +117,7 @@ def _probes(host: Host, catalog: Catalog, platform: Platform) -> Iterator[dict[s
         }
 
 
-def _name_server_probe(host: Host) -> dict[str, Any]:
+def _name_server_probe(host: Host) -> ProbeView:
     """A query to one name server, as a resolver sends it."""
     return {
         "job": "dns",

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterable, Iterator
-from dataclasses import asdict, dataclass
-from typing import Any
+from dataclasses import dataclass
+from typing import NotRequired, TypedDict
 
 from ...module_utils.socket_hooks.rules import OWN_ADDRESSES, own_address
 from ..component import Component, Listener, Model
@@ -40,6 +40,55 @@ FIRST_FREE_PORT, LAST_FREE_PORT = 32768, 60999
 ANYWHERE = ("0.0.0.0/0", "::/0")
 
 
+class RuleView(TypedDict):
+    """A `Rule`, with the name of its target."""
+
+    to: str
+    ipv4: list[str]
+    ipv6: list[str]
+    ports: str
+    protocols: list[str]
+    local: bool
+    outside: str
+
+
+class UserView(TypedDict):
+    """What a Unix user may connect to. `isolated`: whatever the platform's setting is."""
+
+    user: str
+    isolated: bool
+    rules: list[RuleView]
+
+
+class IsolationView(TypedDict):
+    """The rules for the services of a host. `guarded` and `private`: networks by IP version."""
+
+    enforced: bool
+    guarded: dict[str, list[str]]
+    private: dict[str, list[str]]
+    free_ports: str
+    taken_ports: list[str]
+    own_addresses: NotRequired[str]
+    services: list[UserView]
+
+
+class DestinationView(TypedDict):
+    """A `Target`, for messages."""
+
+    key: str
+    addresses: list[str]
+    ports: str
+
+
+class NetworkView(TypedDict):
+    """`isolated`: Unix users. `connections`: by entry, the names of its `targets`."""
+
+    isolation: bool
+    isolated: list[str]
+    connections: dict[str, str]
+    targets: dict[str, DestinationView]
+
+
 @dataclass(frozen=True)
 class Rule:
     """Connections that are allowed.
@@ -55,10 +104,16 @@ class Rule:
     local: bool = False
     outside: str = ""
 
-    def view(self) -> dict[str, Any]:
-        """Return it as plain data."""
+    def view(self, to: str) -> RuleView:
+        """Return it as plain data; `to` is the name of its target."""
         return {
-            key: list(value) if isinstance(value, tuple) else value for key, value in asdict(self).items()
+            "to": to,
+            "ipv4": list(self.ipv4),
+            "ipv6": list(self.ipv6),
+            "ports": self.ports,
+            "protocols": list(self.protocols),
+            "local": self.local,
+            "outside": self.outside,
         }
 
 
@@ -71,7 +126,7 @@ class Target:
     rules: tuple[Rule, ...]
 
 
-def network_view(model: Model) -> dict[str, Any]:
+def network_view(model: Model) -> NetworkView:
     """Return what each entry may connect to, in words, and the platform's own targets.
 
     Targets without addresses are on the own host.
@@ -93,7 +148,7 @@ def network_view(model: Model) -> dict[str, Any]:
     }
 
 
-def isolation_view(host: Host, model: Model) -> dict[str, Any]:
+def isolation_view(host: Host, model: Model) -> IsolationView:
     """Return the rules for the services of a host."""
     targets = _targets(model)
     platform = [
@@ -102,22 +157,24 @@ def isolation_view(host: Host, model: Model) -> dict[str, Any]:
     guarded = parsed([*METADATA, *LOOPBACK, *platform])
     isolated = _isolated_users(model)
     services = [model.catalog.services[name] for name in local_services(host, model.catalog, model.inventory)]
-    return {
+    view: IsolationView = {
         "enforced": model.platform.firewall.isolation,
         "guarded": _by_version(guarded),
         "private": _by_version([*guarded, *parsed(PRIVATE)]),
         "free_ports": f"{FIRST_FREE_PORT}-{LAST_FREE_PORT}",
         "taken_ports": _taken(model),
-        **({"own_addresses": str(OWN_ADDRESSES)} if any(one.container_port for one in services) else {}),
         "services": [
             {
                 "user": user,
                 "isolated": user in isolated,
-                "rules": [{"to": one.name, **rule.view()} for one in allowed for rule in one.rules],
+                "rules": [rule.view(one.name) for one in allowed for rule in one.rules],
             }
             for user, allowed in _by_user(host, targets, model).items()
         ],
     }
+    if any(one.container_port for one in services):
+        view["own_addresses"] = str(OWN_ADDRESSES)
+    return view
 
 
 def _isolated_users(model: Model) -> list[str]:

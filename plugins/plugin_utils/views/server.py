@@ -4,18 +4,29 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import TypedDict
 
 from ..component import Model
 from ..model.platform.inventory import Host
 from ..model.platform.public_names import public_names
 from ..model.rules.link_rules import local_services
 
+# `for` names what needs the port, for messages.
+PortView = TypedDict("PortView", {"port": int, "protocol": str, "local": bool, "for": str})
 
-def server_view(host: Host, model: Model) -> dict[str, Any]:
+
+class ServerView(TypedDict):
+    """`addresses`: by the variable that names them. `takes_over`: patterns of files, by program."""
+
+    addresses: dict[str, str]
+    ports: list[PortView]
+    takes_over: dict[str, list[str]]
+
+
+def server_view(host: Host, model: Model) -> ServerView:
     """Return the addresses that a host must have, its ports, and by program the files that a deployment replaces."""
     components = [component for component in model.components if component.runs_on(host, model)]
-    ports = [
+    ports: list[PortView] = [
         {"port": item.port, "protocol": item.protocol, "local": item.local, "for": component.title}
         for component in components
         for item in component.listeners_of(host, model)

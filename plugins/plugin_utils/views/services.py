@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, TypedDict
 
 from ..component import Model
 from ..model.catalog.entries import Catalog
@@ -14,6 +14,15 @@ from ..model.platform.settings import Platform
 from ..model.project_files import absolute
 from ..model.rules.image_rules import image_app, is_path
 from .releases import private_files, release_settings
+
+
+class RequestView(TypedDict):
+    """A request for a route: to the `address` of the edge `host`, with the host name `name`."""
+
+    host: str
+    address: str | None
+    name: str
+    path: str
 
 
 def apps_view(catalog: Catalog, platform: Platform) -> list[dict[str, Any]]:
@@ -34,7 +43,7 @@ def apps_view(catalog: Catalog, platform: Platform) -> list[dict[str, Any]]:
     return apps
 
 
-def smoke_requests(model: Model) -> list[dict[str, str | None]]:
+def smoke_requests(model: Model) -> list[RequestView]:
     """Return a request for every route through every edge, to be sent after a run."""
     return [
         {

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any, Literal
+from typing import Annotated, Literal, TypedDict
 
 from pydantic import Field
 
@@ -46,11 +46,18 @@ class Autoscale(Strict):
     ]
 
 
-def autoscale_view(autoscale: Autoscale | None, command: list[str] | None) -> dict[str, Any] | None:
-    """Return what a host's controller needs to know; ``command``: the entry's own.
+class AutoscaleView(TypedDict):
+    """`measure`: the command that prints the length of the entry's queues; None if HAProxy counts requests."""
 
-    ``measure``: the command that prints the length of its queues; None if HAProxy counts requests.
-    """
+    min: int
+    max: int
+    metric: str
+    per_instance: int
+    measure: list[str] | None
+
+
+def autoscale_view(autoscale: Autoscale | None, command: list[str] | None) -> AutoscaleView | None:
+    """Return what a host's controller needs to know; ``command``: the entry's own."""
     if autoscale is None:
         return None
     measured = command if autoscale.metric == "queue_length" else None

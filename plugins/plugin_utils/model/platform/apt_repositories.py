@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from typing import Annotated, Any
+from typing import Annotated, NotRequired, TypedDict
 from urllib.parse import urlsplit
 
 from pydantic import AfterValidator, BeforeValidator, Field
@@ -205,13 +205,33 @@ def key_text(repository: AptRepository, project_dir: str, files: ProjectFiles) -
     return repository.signed_by if path is None else files.text(absolute(project_dir, path))
 
 
+class SourceView(TypedDict):
+    """A package repository. `hosts`: those that its addresses name. `key`: the text of its signing key."""
+
+    name: str
+    uris: list[str]
+    suites: list[str]
+    components: list[str]
+    packages: list[str]
+    pin: int
+    origin: str | None
+    key: NotRequired[str]
+    hosts: list[str]
+
+
 def apt_repositories_view(
     repositories: list[AptRepository], project_dir: str, files: ProjectFiles
-) -> list[dict[str, Any]]:
+) -> list[SourceView]:
     """Return what role base places: each repository with its key's text and the hosts that its addresses name."""
     return [
         {
-            **repository.model_dump(exclude={"signed_by"}),
+            "name": repository.name,
+            "uris": repository.uris,
+            "suites": repository.suites,
+            "components": repository.components,
+            "packages": repository.packages,
+            "pin": repository.pin,
+            "origin": repository.origin,
             "key": (key_text(repository, project_dir, files) or "").strip() + "\n",
             "hosts": sorted({str(urlsplit(uri).hostname) for uri in repository.uris}),
         }

@@ -6,12 +6,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
-from typing import Annotated, Any
+from typing import Annotated, TypedDict
 
 from pydantic import AfterValidator, Field
 
 from .. import names
-from ..schema import Strict, Words, wrong
+from ..schema import Dumped, Strict, Words, wrong
 
 MAX_REQUESTS = 1_000_000
 MAX_PERIOD_S = 3600  # a reload of HAProxy resets the counters, so longer periods would be inaccurate
@@ -123,7 +123,32 @@ def client_secret(name: str) -> str:
     return f"{CLIENT_SECRETS}/{name}"
 
 
-def gateway_view(gateway: Gateway, secret_path: Callable[[str], str]) -> dict[str, Any]:
+class TokensView(TypedDict):
+    """The tokens that a router accepts. `secrets`: the paths of their keys in the secret store."""
+
+    issuer: str
+    audience: str
+    secrets: list[str]
+
+
+class ApiClientView(TypedDict):
+    """A client with a key, and its quota: `requests` in `per` seconds."""
+
+    name: str
+    secret: str
+    requests: int
+    per: int
+
+
+class GatewayView(TypedDict):
+    """What a router checks."""
+
+    tokens: TokensView | None
+    limits: Dumped
+    clients: list[ApiClientView]
+
+
+def gateway_view(gateway: Gateway, secret_path: Callable[[str], str]) -> GatewayView:
     """Return what a router checks; secrets by their paths in the controller's folder, never their values."""
     tokens = gateway.tokens
     return {
@@ -139,7 +164,7 @@ def gateway_view(gateway: Gateway, secret_path: Callable[[str], str]) -> dict[st
     }
 
 
-def api_clients(gateway: Gateway) -> list[dict[str, Any]]:
+def api_clients(gateway: Gateway) -> list[ApiClientView]:
     """Return the API clients by name: where their keys are, and their quotas."""
     return [
         {"name": name, "secret": client_secret(name), "requests": rate.requests, "per": rate.per}

@@ -6,14 +6,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from typing import Annotated, Any
+from typing import Annotated, Any, TypedDict
 from urllib.parse import urlsplit
 
 from pydantic import AfterValidator, BeforeValidator, Field
 
 from ...problems import Report
 from ..schema import Strict, wrong
-from .apt_repositories import AptRepository, Uri
+from .apt_repositories import AptRepository, SourceView, Uri
 
 NAME = "grafana"
 URL = "https://apt.grafana.com"
@@ -86,9 +86,18 @@ def check_grafana(
             report.refuse(f"platform_apt_repositories[{number}]", what, "remove this entry")
 
 
-def repository_view(grafana: Grafana, store: str) -> dict[str, Any]:
+class RepositoryView(TypedDict):
+    """Grafana's repository: the source without its key, where the key is, and the versions by package."""
+
+    source: SourceView
+    key_url: str
+    fingerprint: str
+    versions: dict[str, str]
+
+
+def repository_view(grafana: Grafana, store: str) -> RepositoryView:
     """Return `source`, which role base gets with the key, `key_url` and `fingerprint` of that, and `versions`."""
-    source = {
+    source: SourceView = {
         "name": NAME,
         "uris": [grafana.url],
         "suites": ["stable"],
@@ -96,7 +105,7 @@ def repository_view(grafana: Grafana, store: str) -> dict[str, Any]:
         "packages": ["grafana", *(["loki", "promtail"] if store == "loki" else [])],
         "pin": AptRepository.model_fields["pin"].default,
         "origin": None,
-        "hosts": [urlsplit(grafana.url).hostname],
+        "hosts": [str(urlsplit(grafana.url).hostname)],
     }
     url = grafana.url.rstrip("/")
     return {

@@ -7,7 +7,7 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Iterable, Iterator, Mapping
 from ipaddress import IPv4Address
-from typing import Any
+from typing import Any, NotRequired, TypedDict
 
 from ...problems import Report, Where, did_you_mean, shown
 from ..catalog.image_values import is_mounted
@@ -200,14 +200,18 @@ def _build_options(build: Build, project_dir: str) -> dict[str, Any]:
     return {key: value for key, value in options.items() if value}
 
 
-def image_view(service: Service, local_ports: Iterable[int]) -> dict[str, Any]:
-    """Return what a host needs to know beside the image's own settings; nothing for other services.
+class ImageView(TypedDict):
+    """What a host needs beside the image's own settings. `kept_ports`: those on 127.0.0.1 that stay the host's."""
 
-    `local_ports`: those of the platform that the service reaches on 127.0.0.1.
-    """
-    if service.image is None:
-        return {}
-    view: dict[str, Any] = {"entrypoint": service.entrypoint, "writable": service.writable}
+    entrypoint: list[str] | None
+    writable: list[str]
+    container_port: NotRequired[int]
+    kept_ports: NotRequired[list[int]]
+
+
+def image_view(service: Service, local_ports: Iterable[int]) -> ImageView:
+    """Return the view of a service from an image. `local_ports`: those of the platform that it reaches on 127.0.0.1."""
+    view: ImageView = {"entrypoint": service.entrypoint, "writable": service.writable}
     if service.container_port:
         declared = [destination(text) for text in service.connects if text != INTERNET]
         own = [one.port for one in declared if one.port and IPv4Address("127.0.0.1") in one.network]
@@ -215,4 +219,4 @@ def image_view(service: Service, local_ports: Iterable[int]) -> dict[str, Any]:
             "container_port": service.container_port,
             "kept_ports": sorted({DNS_PORT, *local_ports, *own}),
         }
-    return {"image": view}
+    return view
