@@ -206,7 +206,7 @@
 - suites: [operations-drift]
   paths: >-
     P/{sections,actions}/* M/host/* A/{sections,host_state,files,units,find_paths,for_each}
-    playbooks/{callback_plugins/tandem_sections.py,plays/{sections,state}.yml,tasks/earlier_files.yml}
+    playbooks/{callback_plugins/tandem_{defaults,sections}.py,plays/{sections,state}.yml,tasks/earlier_files.yml}
 - suites: [operations-dead-host]
   paths: P/channel/* A/module playbooks/plays/ssh.yml
 - suites: [newest-core]

@@ -19,6 +19,7 @@ import json
 import os
 from collections.abc import Callable, Mapping, Sequence
 from functools import cache, partial
+from importlib.machinery import SourceFileLoader
 from pathlib import Path
 from typing import Any
 
@@ -161,6 +162,27 @@ def module_result(action: Any, answer: Mapping[str, Any]) -> dict[str, Any]:
 
 
 # -- tasks and playbooks ---------------------------------------------------------------------------
+
+
+def use_bytecode() -> None:
+    """Let Python's `__pycache__` serve the imports from this collection. Ansible compiles them anew in each process."""
+    from ansible.utils.collection_loader._collection_finder import _AnsibleCollectionLoader as Loader
+
+    def get_code(loader: Any, name: str) -> Any:
+        path = loader.get_filename(name) or ""
+        if name.startswith("ansible_collections.tandem.platform.") and path.endswith(".py"):
+            return SourceFileLoader(name, path).get_code(name)
+        return super(Loader, loader).get_code(name)
+
+    Loader.get_code = get_code
+
+
+def set_default(name: str, value: Any) -> None:
+    """Replace the default of one of Ansible's own settings, in this process and in those of its tasks."""
+    from ansible import constants
+
+    constants.config.get_configuration_definition(name)["default"] = value
+    setattr(constants, name, constants.config.get_config_value(name))
 
 
 def notify(task: Any, handlers: Sequence[str]) -> None:

@@ -104,6 +104,7 @@ def read(playbook: str, arguments: list[str]) -> int:
         SourceFileLoader(path.stem, str(path)).exec_module(internals)
     except AnsibleError as error:
         raise NeedsPlaybook from error
+    internals.use_bytecode()
     # Ansible finds those beside a playbook. The playbooks that only read are one folder deeper.
     callback_loader.add_directory(str(collection.FOLDER / "playbooks" / "callback_plugins"))
     words = [f"{collection.NAME}.reads.{playbook}", *arguments]

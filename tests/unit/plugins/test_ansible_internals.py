@@ -3,6 +3,7 @@
 import ast
 import json
 import os
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -115,6 +116,29 @@ def test_managed_text(in_action, player):
     settings = player.directory / "ansible.cfg"
     settings.write_text(settings.read_text().replace("[defaults]", "[defaults]\nansible_managed = Ours"))
     assert in_action("internals.managed_text()")["probe"]["value"] == "Ours"
+
+
+def test_set_default(in_action):
+    constants = "__import__('ansible.constants').constants"
+    both = f"[getattr({constants}, name), {constants}.config.get_config_value(name)]"
+    value = f"internals.set_default(name, 'error') or {both}"
+    expression = f"[{value} for name in ('HOST_PATTERN_MISMATCH', 'DUPLICATE_YAML_DICT_KEY')]"
+    # The settings of the player have the first.
+    assert in_action(expression)["probe"]["value"] == [["ignore", "ignore"], ["error", "error"]]
+
+
+def test_use_bytecode(in_action, player, tmp_path):
+    source = tmp_path / "ansible_collections/tandem/platform/plugins/plugin_utils"
+    (source / "controller").mkdir(parents=True)
+    shutil.copy(internals.__file__, source / "controller")
+    (source / "answer.py").write_text("VALUE = 42")
+    player.environment |= {"ANSIBLE_COLLECTIONS_PATH": f"{tmp_path}:{ROOT}/collections"}
+    player.environment |= {"PYTHONDONTWRITEBYTECODE": "", "PYTHONPYCACHEPREFIX": ""}
+    module = (
+        "__import__('ansible_collections.tandem.platform.plugins.plugin_utils.answer', fromlist=['VALUE'])"
+    )
+    assert in_action(f"internals.use_bytecode() or {module}.VALUE")["probe"]["value"] == 42
+    assert list(source.glob("__pycache__/answer.*.pyc"))
 
 
 def test_ssh_connection(in_action):
@@ -286,4 +310,4 @@ def test_no_other_module_uses_internals():
     paths = [path for folder in ("plugins", "playbooks", "src") for path in (ROOT / folder).rglob("*.py")]
     found = {path.name: uses for path in paths if (uses := set(private_uses(path.read_text())))}
     assert {"ansible.executor.task_executor", "loader._vault"} <= found.pop("ansible_internals.py")
-    assert found == {}
+    assert found == {"playbook.py": {"ansible.cli.playbook"}}  # the entry point of `ansible-playbook`

@@ -92,6 +92,21 @@ def test_what_differs_on_a_host_is_found_and_repaired(site):
     assert [site.run(), site.run()] == ["postgres", ""]
 
 
+def test_no_settings_of_ansible_are_needed(remote, tmp_path, me):
+    (remote.directory / "ansible.cfg").write_text("[defaults]\nstdout_callback = ansible.posix.json\n")
+    del remote.environment["ANSIBLE_PIPELINING"]
+    remote.environment["ANSIBLE_REMOTE_TMP"] = str(tmp_path / "remote")
+    site = Site(remote, tmp_path, me, ("hosts", "brokers"))
+    site.variables["ansible_interpreter_python_fallback"] = ["/usr/bin/python3"]
+    play = site.collection / "playbooks/plays/hosts.yml"
+    play.write_text(
+        play.read_text().replace("facts: false", "facts: true\n  gather_subset: ['!all', '!min']")
+    )
+    assert [site.run() for _ in range(2)] == ["hosts* brokers*", "hosts brokers"]
+    assert "host pattern" not in site.played.output
+    assert site.run() == ""
+
+
 def test_an_input_runs_the_sections_that_read_it(site):
     site.values["hosts"] = "changed"
     assert site.run() == "hosts*"
