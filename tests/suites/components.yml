@@ -208,7 +208,7 @@
     P/{sections,actions}/* M/host/* A/{sections,host_state,files,units,find_paths,for_each}
     playbooks/{callback_plugins/tandem_{defaults,sections}.py,plays/{sections,state}.yml,tasks/earlier_files.yml}
 - suites: [operations-dead-host]
-  paths: P/channel/* A/module playbooks/plays/ssh.yml
+  paths: P/channel/* A/{module,open_channel} playbooks/plays/ssh.yml
 - suites: [newest-core]
   paths: P/controller/* plugins/callback/*
 - suites: [shop-orders]

@@ -84,6 +84,12 @@ class Channel:
             )
         return list(json.loads(line))
 
+    def start(self) -> None:
+        """Begin to open the channel, unless a task has done so. If this fails, the first request tries again."""
+        if not self._place.exists():
+            with contextlib.suppress(OSError):
+                self._start_relay()
+
     def close(self) -> None:
         """End the process on the host, if there is one."""
         if relay := self._connected():

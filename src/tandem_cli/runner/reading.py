@@ -12,6 +12,7 @@ Import this module when Ansible's settings are in the environment.
 from __future__ import annotations
 
 import gc
+from contextlib import suppress
 from functools import partial
 from importlib.machinery import SourceFileLoader
 from multiprocessing import get_context
@@ -54,22 +55,35 @@ def prepare(internals: ModuleType, notices: list[str], inventory: Any, variables
 
 
 def validate(internals: ModuleType, notices: list[str], inventory: Any, variables: Any) -> None:
-    """Do what validate.yml and plays/reach.yml do.
+    """Do what validate.yml and plays/reach.yml do, and begin to connect meanwhile.
 
     Raises `NoHostAnswers`, and `NeedsPlaybook` if the inventory is invalid.
     """
 
-    def result(action: str) -> Any:
-        play = {"name": action, "hosts": "platform", "tasks": [{f"{collection.NAME}.{action}": {}}]}
-        return internals.run_task(play, inventory.get_hosts("platform")[0].name, variables)
+    def result(action: str, host: str, **keywords: Any) -> Any:
+        play = {
+            "name": action,
+            "hosts": "platform",
+            "tasks": [{f"{collection.NAME}.{action}": {}, **keywords}],
+        }
+        return internals.run_task(play, host, variables)
+
+    def connect() -> None:
+        sender.send(reach := result("reach", hosts[0]))
+        if reach.get("failed"):
+            return
+        add_probes(variables, reach)
+        for host in set(hosts) - set(reach["reasons"]):
+            with suppress(Exception):  # the host's first task shows what is wrong
+                result("open_channel", host, become=True)
 
     # At the same time, because each can take a second or two. `derive` runs here: filters need its modules, too.
-    fork = get_context("fork")
+    hosts, fork = [host.name for host in inventory.get_hosts("platform")], get_context("fork")
     receiver, sender = fork.Pipe(duplex=False)
-    process = fork.Process(target=lambda: sender.send(result("reach")))
+    process = fork.Process(target=connect)
     process.start()
     sender.close()
-    platform = result("derive")
+    platform = result("derive", hosts[0])
     reach = receiver.recv()
     process.join()
     if platform.get("failed"):
@@ -77,10 +91,9 @@ def validate(internals: ModuleType, notices: list[str], inventory: Any, variable
     notices += platform["notices"]
     if reach.get("failed"):
         raise NoHostAnswers(reach["msg"])
-    for host in inventory.get_hosts("platform"):
-        variables.set_nonpersistent_facts(host.name, {"platform": platform, "reach": reach})
-    for name, words in reach["ssh_extra_args"].items():
-        variables.set_nonpersistent_facts(name, {"ansible_ssh_extra_args": words})
+    for name in hosts:
+        variables.set_nonpersistent_facts(name, {"platform": platform, "reach": reach})
+    add_probes(variables, reach)
     inventory.add_group("unreachable")
     for name in reach["reasons"]:
         inventory.add_host(name, group="unreachable")
@@ -88,6 +101,12 @@ def validate(internals: ModuleType, notices: list[str], inventory: Any, variable
         away = ", ".join(f"{name} ({reason})" for name, reason in reach["reasons"].items())
         wants_json = variables.extra_vars.get("output_format") == "json"
         display.display(f"Excluded from this run: {away}", stderr=wants_json)
+
+
+def add_probes(variables: Any, reach: dict[str, Any]) -> None:
+    """Give the hosts the options of SSH that the action `reach` has found."""
+    for name, words in reach["ssh_extra_args"].items():
+        variables.set_nonpersistent_facts(name, {"ansible_ssh_extra_args": words})
 
 
 def read(playbook: str, arguments: list[str]) -> int:

@@ -174,6 +174,27 @@ def test_reading_logs_leaves_an_entry_without_a_further_connection(platform, jou
     assert (tmp_path / "platform" / "log").read_text().count("Accepted publickey") == 1
 
 
+def test_the_connection_is_opened_during_the_validation(platform, tmp_path):
+    """An invalid inventory ends the run before its first play."""
+    calls = tmp_path / "calls"
+    ssh = tmp_path / "ssh"
+    ssh.write_text(f'#!/bin/sh\necho "$*" >> {calls}\nexec ssh "$@"\n')
+    ssh.chmod(0o755)
+    done = platform(
+        "tandem_cli",
+        "ps",
+        "-e",
+        "ansible_become=true",
+        "-e",
+        "platform_name=?",
+        ANSIBLE_SSH_EXECUTABLE=str(ssh),
+    )
+    assert done.returncode == 2 and "platform_name" in done.stderr
+    channels = [line for line in calls.read_text().splitlines() if "serve(place)" in line]
+    assert len(channels) == 2
+    assert all("Port=2201" in line and "ServerAliveInterval" in line for line in channels)
+
+
 def compared(done):
     """Return the output without the time, reasons with numbers of processes, and what only the playbook says."""
     differences = r" \(\d{4}-.* UTC\)|(?<=can't be found out:).*|\. Nothing was changed there.*"

@@ -87,6 +87,17 @@ def test_a_channel_that_does_not_open_is_given_up(remote, tmp_path, me):
     assert remote.kinds() == ["channel", "module", "channel", "module", "module"]
 
 
+@pytest.mark.parametrize(
+    ("refused", "kinds"), [("", ["channel"]), ("1", ["channel", "channel", "module", "channel", "module"])]
+)
+def test_a_channel_that_was_opened_early_is_used_or_tried_again(remote, tmp_path, me, refused, kinds):
+    remote.environment["NO_CHANNEL"] = refused
+    early = [{"tandem.platform.open_channel": {}}] * 2
+    played = remote.play([*early[: 1 if refused else 2], *tasks(tmp_path, me)[:2]], **OVER_SSH)
+    assert played["find"]["paths"] == [f"{tmp_path}/a"]
+    assert remote.kinds() == kinds
+
+
 @pytest.mark.parametrize("signal", ["KILL", "STOP"])
 def test_a_lost_connection_is_opened_again(remote, tmp_path, me, signal):
     """A host that has booted does not answer on its former connections."""
