@@ -30,6 +30,7 @@
   paths: >-
     M/postgres/{copying,dumps}.py M/previews.py P/model/copies/* P/derivation/previews.py A/{postgres_copy,preview*}
     playbooks/{copy.yml,preview*,plays/preview*,tasks/preview*} src/tandem_cli/commands/{copy,preview}.py
+    P/derivation/first_host.py src/tandem_cli/runner/inventory.py
 - suites: [faults-postgres]
   paths: >-
     P/components/postgres.py P/model/platform/{timeouts,timeout_profiles,quorum}.py

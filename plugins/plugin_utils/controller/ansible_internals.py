@@ -77,6 +77,21 @@ def is_ignored_in_inventory(name: str) -> bool:
     return IGNORED.search(name.encode()) is not None
 
 
+def load_inventory(arguments: Sequence[str], playbooks: str) -> tuple[Any, Any, Any]:
+    """Return the data loader, the inventory and `hostvars` as a playbook in the folder `playbooks` has them.
+
+    `arguments`: options of ansible-inventory. A process can call this once. Raises `AnsibleError`.
+    """
+    from ansible.cli.inventory import InventoryCLI
+    from ansible.vars.hostvars import HostVars
+
+    command = InventoryCLI(["ansible-inventory", "--list", *arguments])
+    command.parse()
+    loader, inventory, variables = command._play_prereqs()
+    loader.set_basedir(playbooks)
+    return loader, inventory, HostVars(inventory=inventory, variable_manager=variables, loader=loader)
+
+
 # -- templates -------------------------------------------------------------------------------------
 
 

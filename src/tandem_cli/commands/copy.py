@@ -12,7 +12,6 @@ from pathlib import Path
 from typing import Any
 
 import click
-import yaml
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.copies import entries as copies
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.environment.env_files import read_env_file
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.merge import merged
@@ -24,46 +23,39 @@ from tandem_cli.commands.common import (
     one_service,
     playbook_options,
 )
+from tandem_cli.runner.inventory import first_host
 from tandem_cli.runner.running import execute
-from tandem_cli.runner.syntax import Loader, errors, sources
 from tandem_cli.scaffold import catalog
 
 HOOKS = ("hooks/after-copy", "hooks/after-copy.sql")
 UNSET = "  # may lead to another system, or open it: write the value for the copy, or remove it"
+SETTINGS = ("platform_public_names", "platform_firewall", "platform_project_dir")
 SUFFIX = re.compile(r"[a-z0-9]([a-z0-9-]{0,10}[a-z0-9])?")
 
 
 @dataclass(frozen=True)
 class Inventory:
-    """The variables of an inventory, as far as files have them without expressions, and the file of the catalog."""
+    """The catalog as it is written, the file that has it, and evaluated settings of the platform."""
 
-    folder: Path
     variables: Mapping[str, Any]
     file: Path
 
     @classmethod
-    def read(cls, folders: Iterable[Path]) -> Inventory:
-        """Read the YAML files. Of several ones with a variable, Ansible uses the last."""
-        variables: dict[str, Any] = {}
-        places: dict[str, Path] = {}
-        bases = [source if source.is_dir() else source.parent for source in folders]
-        for base in bases:
-            for path in sorted(base.rglob("*.y*ml")):
-                if any(part.startswith(".") for part in path.relative_to(base).parts):
-                    continue
-                try:
-                    found = Loader(path.read_bytes().decode("utf-8-sig")).get_single_data()
-                except (UnicodeDecodeError, yaml.YAMLError):
-                    continue  # the validation names the place
-                if isinstance(found, dict):
-                    variables |= found
-                    places |= dict.fromkeys(map(str, found), path)
-        if "services" not in places:
-            wrong = "\n".join(errors(bases))
+    def read(cls, options: Mapping[str, Any]) -> Inventory:
+        """Read the inventory that the options name. Raises `ClickException`."""
+        host = first_host(options, SETTINGS)
+        if host is None or "services" not in host.catalog_files:
             raise click.ClickException(
-                wrong or "No file of the inventory has `services`. Next: use -i, or tandem new"
+                "The inventory has no host in the group `platform` with `services`. Next: use -i, or tandem new"
             )
-        return cls(bases[0], variables, places["services"])
+        files = {name: Path(os.path.relpath(path)) for name, path in host.catalog_files.items()}
+        if "services" not in host.catalog:
+            raise click.ClickException(f"{files['services']} is encrypted. Next: write the copy yourself")
+        if "services_override" not in host.catalog:
+            click.echo(
+                f"The copy lacks the overrides of {files['services_override']}, which is encrypted.", err=True
+            )
+        return cls(host.values | host.catalog, files["services"])
 
     def entries(self) -> dict[str, Any]:
         """Return the catalog as it is written, with its override."""
@@ -75,12 +67,12 @@ class Inventory:
         return dict(merged(first, second or {}))
 
     def public_names(self) -> list[str]:
-        """Return the platform's public names; none if they are an expression."""
+        """Return the platform's public names; none if they can't be evaluated."""
         names = self.variables.get("platform_public_names")
         return [name for name in names if isinstance(name, str)] if isinstance(names, list) else []
 
     def operators(self) -> list[str]:
-        """Return the networks of the operators; none if they are an expression, or everyone."""
+        """Return the networks of the operators; none if they can't be evaluated, or are everyone."""
         firewall = self.variables.get("platform_firewall")
         given = firewall.get("operators") if isinstance(firewall, dict) else None
         try:
@@ -91,8 +83,7 @@ class Inventory:
 
     def env_variables(self, files: Any) -> dict[str, None]:
         """Return the names of the variables in env files. Their values can be secret: they come into no other file."""
-        project = str(self.variables.get("platform_project_dir") or "")
-        base = re.sub(r"\{\{\s*inventory_dir\s*\}\}", str(self.folder.resolve()), project)
+        base = str(self.variables.get("platform_project_dir") or "")
         found: dict[str, None] = {}
         for name in [files] if isinstance(files, str) else files or ():
             path = Path(base, str(name))
@@ -288,7 +279,7 @@ def copy(
         )
     if hook and not data:
         raise click.UsageError("--hook is for --data.")
-    inventory = Inventory.read(sources(options["inventory"]))
+    inventory = Inventory.read(options)
     name = copies.short_name(service, suffix)
     present, unset = inventory.entries().get(name), list[str]()
     if present:

@@ -3,22 +3,19 @@
 from __future__ import annotations
 
 import os
-import re
 import sys
-from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
 import click
-import yaml
 
 from tandem_cli.commands.common import (
     examples,
     playbook_options,
     yes_option,
 )
+from tandem_cli.runner.inventory import FirstHost, first_host
 from tandem_cli.runner.running import change
-from tandem_cli.runner.syntax import Loader
 from tandem_cli.scaffold.addressing import address_variables, private_network
 from tandem_cli.scaffold.hosts import hosts_text, servers_of
 from tandem_cli.scaffold.inventory import (
@@ -36,43 +33,30 @@ NAME = "node1"
 MOST = 2
 
 
-def inventory_folder(options: Mapping[str, Any]) -> Path:
-    """Return the inventory that the options name, or that of `tandem new` here."""
-    found = Path([os.environ.get("ANSIBLE_INVENTORY") or Path(HOSTS).parent, *options["inventory"]][-1])
-    return found.parent if found.is_file() else found
-
-
-def first_host(file: Path) -> Host | None:
-    """Return the variables of the host with which a platform began."""
-    try:
-        found = Loader(file.read_text(encoding="utf-8")).get_single_data()
-        host = found["all"]["children"]["platform"]["hosts"][NAME]
-        return host if {"ansible_host", "platform_site"} <= host.keys() else None
-    except (OSError, ValueError, yaml.YAMLError, KeyError, TypeError, AttributeError):
-        return None
-
-
-def addresses_of(file: Path, first: Host, hosts: list[str]) -> dict[str, dict[str, Any]]:
+def addresses_of(first: Host, user: str | None, hosts: list[str]) -> dict[str, dict[str, Any]]:
     """Return the variables with the addresses of new hosts. They use a private network only if the first one does."""
-    named = re.search(r"(?m)^ +ansible_user: (\w[\w.-]*)$", file.read_text(encoding="utf-8"))
-    user = named[1] if named else None
     asked = [first["ansible_host"], *hosts] if "platform_public_address" in first else hosts
     servers = servers_of(asked, user)
     shared = private_network(servers, user) if asked != hosts else {}
     return address_variables({host: servers[host] for host in hosts}, shared)
 
 
-def added(inventory: Path, hosts: list[str], datacenters: int) -> dict[Path, str]:
+def added(host: FirstHost | None, hosts: list[str], datacenters: int) -> dict[Path, str]:
     """Return the files that change, with their new texts; none if they have the hosts already.
 
     Raises `UsageError`, which says what to write, if they are not as `tandem new` wrote them for one host.
     """
-    files = [inventory / Path(path).relative_to("inventory") for path in (HOSTS, PLATFORM)]
-    first = first_host(files[0])
+    listed = Path(os.path.relpath(host.file) if host else HOSTS)
+    files = [listed, listed.parent / Path(PLATFORM).relative_to("inventory")]
+    first = (
+        host.own
+        if host and host.name == NAME and {"ansible_host", "platform_site"} <= host.own.keys()
+        else None
+    )
     before = [first or {"ansible_host": "ADDRESS", "platform_site": "dc1"}]
-    addresses = addresses_of(files[0], first, hosts) if first else {}
+    addresses = addresses_of(first, host.values["ansible_user"], hosts) if host and first else {}
     after = before + host_variables(hosts, datacenters, addresses, start=1)
-    places = [host.get("platform_address", host["ansible_host"]) for host in after]
+    places = [one.get("platform_address", one["ansible_host"]) for one in after]
     if len(set(places)) < len(places):
         raise click.UsageError(f"{places[0]} is the first host. Name only the new ones")
     texts = {}
@@ -122,7 +106,7 @@ def grow(hosts: str | None, datacenters: int, **options: Any) -> None:
         raise click.UsageError(
             "A second datacenter needs two more hosts: one there, and a small one on a third site"
         )
-    texts = added(inventory_folder(options), hosts.split(), datacenters)
+    texts = added(first_host(options, ["ansible_user"]), hosts.split(), datacenters)
     earlier = {file: file.read_bytes() for file in texts}
     for file, text in texts.items():
         file.write_text(text, encoding="utf-8")

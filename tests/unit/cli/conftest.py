@@ -8,7 +8,7 @@ import pytest
 from click.testing import CliRunner
 
 from tandem_cli import commands
-from tandem_cli.runner import running
+from tandem_cli.runner import inventory, running
 from tandem_cli.scaffold import hosts
 
 
@@ -43,7 +43,12 @@ class Playbook:
 @pytest.fixture
 def run(monkeypatch, tmp_path):
     """Run a command of `tandem` without a playbook."""
-    monkeypatch.setattr(subprocess, "Popen", Playbook)
+    real = subprocess.Popen
+
+    def start(command, **options):
+        return (real if inventory.__name__ in command else Playbook)(command, **options)
+
+    monkeypatch.setattr(subprocess, "Popen", start)
     monkeypatch.setattr(running, "read", lambda *_: None)
     monkeypatch.setattr(hosts, "ssh", lambda *_: None)
     monkeypatch.setattr(signal, "signal", lambda *_: None)

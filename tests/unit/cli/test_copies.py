@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible.parsing.vault import VaultLib, VaultSecret
 
 from tandem_cli.commands import copy as copies
 from tests.unit.cli.conftest import Playbook
@@ -25,7 +26,7 @@ services:
         routes: [/]
         database: {pool: 3}
         env_file: shop.env
-        environment: {GREETING: 'Grüße', SMTP: "{{ smtp }}", KEY: !vault "1"}
+        environment: {GREETING: 'Grüße', SMTP: "{{ smtp }}", KEY: !vault "x"}
     shop-mail: {part_of: shop, schedule: daily, command: [shop, mail]}
     # the last one
 
@@ -39,6 +40,7 @@ def inventory(tmp_path, run):
     folder = tmp_path / "inventory/group_vars/all"
     folder.mkdir(parents=True)
     (folder / "platform.yml").write_text(PLATFORM)
+    (tmp_path / "inventory/hosts.yml").write_text("platform: {hosts: {one: {}}}\n")
     (tmp_path / "shop.env").write_text("API_TOKEN=secret-1\nERP=https://erp.example.org\n")
     file = folder / "services.yml"
     file.write_text(CATALOG)
@@ -107,6 +109,7 @@ def test_a_copy_has_neither_mail_server_nor_keys_nor_scheduler_of_production(run
         ("[192.0.2.0/24]", [], ["192.0.2.0/24"]),
         ("[0.0.0.0/0, '::/0']", [], []),
         ("'{{ office }}'", [], []),
+        ("\"{{ ['192.0.2.0/24'] | unique }}\"", [], ["192.0.2.0/24"]),
         ("[192.0.2.0/24]", ["--allow-from", "198.51.100.7"], ["198.51.100.7/32"]),
     ],
 )
@@ -160,6 +163,46 @@ def test_an_error_in_the_file_is_named(run, inventory):
     inventory.write_text(CATALOG.replace("        app: ../shop", "\tapp: ../shop"))
     done = run("copy", "shop", "staging", "-i", "inventory")
     assert done.exit_code == 1 and "services.yml:8:1: found character" in done.output
+
+
+def test_the_catalog_is_the_one_that_a_deployment_reads(run, inventory):
+    """Variables of the group `platform` win, and Ansible reads neither other folders nor other groups."""
+    used = inventory.parents[1] / "platform"
+    inventory.rename(used)
+    unused = [inventory, inventory.parents[1] / "unused.yml", Path("group_vars/platform.yml")]
+    Path("group_vars").mkdir()
+    for file in unused:
+        file.write_text("services: {other: {}}\n")
+    assert run("copy", "shop", "staging").exit_code == 0
+    assert "shop-staging" in used.read_text()
+    assert {file.read_text() for file in unused} == {"services: {other: {}}\n"}
+
+
+def test_values_are_copied_as_they_are_written(run, inventory):
+    entry = """{app: "{{ apps }}/shop", hosts: app, environment: {DEBUG: no, LANG: !unsafe "{{ text }}"}}"""
+    inventory.write_text(f"apps: here\nservices:\n  shop: {entry}\n")
+    text = run("copy", "shop", "staging", "--check").stdout
+    copy = yaml.safe_load(text)["shop-staging"]
+    assert (copy["app"], copy["environment"]) == ("{{ apps }}/shop", {"DEBUG": "no", "LANG": None})
+
+
+@pytest.mark.parametrize(
+    ("name", "password", "code", "said"),
+    [
+        ("services_override", True, 0, "lacks the overrides of inventory/group_vars/all/vault.yml"),
+        ("services", True, 1, "vault.yml is encrypted. Next: write the copy yourself"),
+        ("other", False, 1, "no vault secrets"),
+    ],
+)
+def test_nothing_of_an_encrypted_file_is_copied(run, inventory, monkeypatch, name, password, code, said):
+    vault = VaultLib([("default", VaultSecret(b"dummy"))])
+    inventory.with_name("vault.yml").write_bytes(vault.encrypt(f"{name}: {{shop: {{app: hidden}}}}"))
+    Path("password").write_text("dummy")
+    if password:
+        monkeypatch.setenv("ANSIBLE_VAULT_PASSWORD_FILE", "password")
+    done = run("copy", "shop", "staging")
+    assert done.exit_code == code and said in done.output
+    assert "hidden" not in done.output + inventory.read_text()
 
 
 def test_copies_call_copies(run, inventory):

@@ -4,6 +4,7 @@ import pytest
 import yaml
 
 from tandem_cli.commands import new
+from tandem_cli.scaffold import hosts
 from tests.unit.cli.conftest import Playbook
 
 ONE = ("--name=shop.example.org", "--hosts=192.0.2.1", "--app=", "--operators=192.0.2.0/24")
@@ -50,6 +51,19 @@ def test_one_datacenter_can_grow(shop, run):
     assert run("grow", "--hosts=192.0.2.2", "--datacenters=1").exit_code == 0
     written = yaml.safe_load(texts(shop)[1])
     assert written["platform_sites"] == {"dc1": {"networks": ["192.0.2.1/32", "192.0.2.2/32"]}}
+
+
+def test_the_inventory_and_the_user_are_those_of_ansible(shop, run, tmp_path, monkeypatch):
+    moved = shop.rename(tmp_path / "production")
+    (tmp_path / "ansible.cfg").write_text("[defaults]\ninventory = production\n")
+    monkeypatch.delenv("ANSIBLE_INVENTORY")
+    monkeypatch.delenv("ANSIBLE_CONFIG", raising=False)
+    (moved / "group_vars/platform.yml").write_text("ansible_user: deployer\n")
+    users = set()
+    monkeypatch.setattr(hosts, "server_of", lambda _host, user: users.add(user))
+    done = run("grow", "--hosts=192.0.2.2", "--datacenters=1")
+    assert done.exit_code == 0, done.output
+    assert "192.0.2.2" in texts(moved)[0] and users == {"deployer"}
 
 
 def test_check_mode_keeps_the_inventory(shop, run):

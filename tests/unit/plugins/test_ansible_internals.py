@@ -101,6 +101,20 @@ def test_read_decrypted(tmp_path):
     assert internals.read_decrypted(loader, str(tmp_path / "file")) == b"\xff\x00"
 
 
+def test_load_inventory(tmp_path):
+    (tmp_path / "plays/group_vars").mkdir(parents=True)
+    (tmp_path / "plays/group_vars/all.yml").write_text("word: '{{ given }} beside the playbook'")
+    program = (
+        "import runpy, sys; load = runpy.run_path(sys.argv[1])['load_inventory']\n"
+        "from ansible.plugins.loader import init_plugin_loader; init_plugin_loader()\n"
+        "_, inventory, hosts = load(sys.argv[2:], 'plays')\n"
+        "print(inventory.get_hosts(), hosts['one']['word'])"
+    )
+    command = [sys.executable, "-c", program, internals.__file__, "-ione,", "-egiven=found"]
+    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert done.stdout == "[one] found beside the playbook\n", done.stderr
+
+
 def test_is_ignored_in_inventory():
     names = [".secrets", "secrets", "group_vars", "hosts.yml"]
     assert list(filter(internals.is_ignored_in_inventory, names)) == [".secrets", "group_vars"]
