@@ -22,6 +22,7 @@ build_ignore:
   - .cache
   - .ci
   - .config
+  - .gitattributes
   - .gitignore
   - .mypy_cache
   - .pytest_cache
