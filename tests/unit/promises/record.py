@@ -2,7 +2,7 @@
 
 The files are in the repository, because a clone for tests may lack the history. Three are written to `released/COMMIT`:
 
-- `surface.json`: what users can write (`surface.py`)
+- `surface.json`: what users can write, without what is internal (`surface.py`)
 - `platforms.json`: the inventories and catalogs of the examples and the documentation that this version accepts
 - `commands.txt`: the documented commands
 """
@@ -83,7 +83,7 @@ def write(folder: Path) -> None:
     init_plugin_loader([])  # before the first import from the collection
     from tests.unit.promises.commands import accepts
     from tests.unit.promises.platforms import received, whole
-    from tests.unit.promises.surface import surface
+    from tests.unit.promises.surface import promised, surface
 
     folder.mkdir(parents=True, exist_ok=True)
     here = Path.cwd()
@@ -93,11 +93,22 @@ def write(folder: Path) -> None:
         item["received"] = received(whole(item, platforms)) if item.get("services") else {}
     commands = {command for command in documented_commands(here) if accepts(command)}
     for name, text in (
-        ("surface.json", lines(surface(here))),
+        ("surface.json", lines(promised(surface(here), released_names(), manual(here)))),
         ("platforms.json", lines(platforms)),
         ("commands.txt", "".join(f"{command}\n" for command in sorted(commands))),
     ):
         (folder / name).write_text(text.replace(str(here), "/project"))
+
+
+def released_names() -> set[str]:
+    """Return the items of all recorded versions."""
+    return {name for path in RELEASED.glob("*/surface.json") for name in json.loads(path.read_text())}
+
+
+def manual(here: Path) -> str:
+    """Return the text of the manual, without the pages for contributors."""
+    pages = (path for path in (here / "docs").rglob("*.md") if path.parent.name != "contributing")
+    return "\n".join(path.read_text() for path in pages)
 
 
 def lines(items: dict[str, Any]) -> str:

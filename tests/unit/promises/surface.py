@@ -8,7 +8,8 @@ from __future__ import annotations
 import ast
 import importlib
 import json
-from collections.abc import Iterator, Mapping
+import re
+from collections.abc import Collection, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 from unittest import mock
@@ -20,6 +21,11 @@ PLATFORM = "ansible_collections.tandem.platform.plugins"
 # The facts of an item: required (bool), default, choices, types, and `all_of`: names of which none may be removed.
 Item = dict[str, Any]
 Items = Iterator[tuple[str, Item]]
+PLUGINS = ("module", "filter", "lookup", "callback")
+# After `ansible-playbook`, it is the name of a playbook.
+PLUGIN_NAME = re.compile(r"(?<!ansible-playbook )tandem\.platform\.(\w+)")
+# At the start of code in a sentence, or a key in YAML.
+CODE_NAME = re.compile(r"(?m)`(\w+)[`:=]|^ *(\w+):")
 
 
 def surface(root: Path) -> dict[str, Item]:
@@ -29,6 +35,30 @@ def surface(root: Path) -> dict[str, Item]:
         *(*settings(), *commands()),
     ]
     return dict(sorted(found))
+
+
+def promised(items: Mapping[str, Item], released: Collection[str], manual: str) -> dict[str, Item]:
+    """Return the items that are not internal (docs/reference/playbooks.md).
+
+    `released`: the names that earlier versions promise. `manual`: the text of the pages for users.
+    """
+    plugin_names = set(PLUGIN_NAME.findall(manual))
+    code_names = {name for found in CODE_NAME.findall(manual) for name in found}
+
+    def is_listed(name: str) -> bool:
+        kind, _, path = name.partition(" ")
+        owner, *options = path.split(".")
+        if kind == "role":
+            return (options[0] if options else owner) in code_names
+        return kind not in PLUGINS or owner in plugin_names
+
+    def is_promised(name: str) -> bool:
+        if name in released or is_listed(name):
+            return True
+        # Without its required options, users can't use what is promised.
+        return bool(items[name].get("required")) and is_promised(name.rpartition(".")[0])
+
+    return {name: item for name, item in items.items() if is_promised(name)}
 
 
 def modules(root: Path) -> Items:

@@ -13,7 +13,8 @@ import pytest
 
 from tests.unit.promises.commands import accepts
 from tests.unit.promises.platforms import derived, received, whole
-from tests.unit.promises.surface import breaks, surface
+from tests.unit.promises.record import manual, released_names
+from tests.unit.promises.surface import breaks, promised, surface
 
 ROOT = Path(__file__).resolve().parents[3]
 RELEASED = sorted((Path(__file__).parent / "released").iterdir())
@@ -40,6 +41,48 @@ def present():
 def test_nothing_is_missing_or_stricter(release, present):
     found = breaks(read(release, "surface.json"), present)
     assert [line for line in found if not line.startswith(tuple(CORRECTIONS))] == []
+
+
+def test_the_next_release_keeps_all_promises_and_none_for_what_is_internal(present):
+    recorded = promised(present, released_names(), manual(ROOT))
+    assert released_names() <= recorded.keys()
+    assert breaks(recorded, present) == []
+    assert "filter unit_sandbox" in present.keys() - recorded.keys()
+
+
+MANUAL = """
+Use `tandem.platform.listed`, the role `web`, and `web_size: 2`. `ansible-playbook tandem.platform.new` deploys.
+```yaml
+web_limits: {files: 1}
+```
+"""
+ITEMS = {
+    "module old": True,
+    "module old.released": True,
+    "module old.added": False,
+    "module new": False,
+    "module new.required": False,
+    "filter listed": True,
+    "filter listed.option": True,
+    "lookup web": False,
+    "role web": True,
+    "role web.web_size": True,
+    "role web.web_siz": False,
+    "role web.web_limits": True,
+    "role web.web_limits.files": True,
+    "role web.required": True,
+    "role web remove": False,
+    "role other": False,
+    "playbook new": True,
+    "service.key": True,
+    "tandem deploy.--flag": True,
+}
+
+
+def test_new_plugins_and_variables_of_roles_are_promised_only_if_the_manual_lists_them():
+    items = {name: {"required": name.endswith("required")} for name in ITEMS}
+    found = promised(items, {"module old", "module old.released"}, MANUAL)
+    assert {name: name in found for name in ITEMS} == ITEMS
 
 
 PLATFORMS = [
