@@ -56,7 +56,6 @@ RESULTS = {
     "service_found": {"restarts": []},
     "release_history": {"releases": {}},
     "__grafana_missing": {"missing": []},
-    "grafana_offer": {"usable": True, "unavailable": {}},
     "__buckets_tested": {"rc": 0},
     "__promtail_newer": {"rc": 1},
     "__postgres_limits": {"created": True, "max_connections": 100, "problem": ""},
@@ -302,6 +301,9 @@ class Run:
 
     def on_build_releases(self, task, host, variables, engine):
         return make_releases(self.controller.secrets, variables["platform"])
+
+    def on_try_repository(self, task, host, variables, engine):
+        return {"usable": True, "unavailable": {}}
 
     def on_group_by(self, task, host, variables, engine):
         group = self.inventory.add_group(task.args["key"])
