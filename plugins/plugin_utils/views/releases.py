@@ -1,6 +1,6 @@
 # Copyright The Tandem authors
 # SPDX-License-Identifier: Apache-2.0
-"""What the catalog says about the release of a service (releases/settings.py), and the variables of its build."""
+"""What the catalog says about the release of a service (builds/settings.py), and the variables of its build."""
 
 from __future__ import annotations
 
