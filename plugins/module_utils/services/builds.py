@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Build on a host what the controller can't: wheels from source archives, and what a release's build commands write.
 
-A plan (releases/descriptions.py) names each result by the hash of its inputs. The host keeps it like any other wheel,
+A plan (builds/descriptions.py) names each result by the hash of its inputs. The host keeps it like any other wheel,
 and the controller fetches it for the other hosts. Knows nothing of Ansible.
 """
 
