@@ -92,7 +92,7 @@ def write_workspace(home):
           .listen(process.env.PORT, "127.0.0.1");
     """
     counter = 'exports.count = () => require("fs").readFileSync("/data/count", "utf8").length'
-    scripts = {"prestart": "node count.js", "start": "node server.js"}
+    scripts = {"prestart": "node migrate.js", "start": "node server.js"}
     dependencies = {"@shop/counter": "workspace:*", "is-odd": "3.0.1"}
     files = {
         ".nvmrc": "24\n",
@@ -105,7 +105,7 @@ def write_workspace(home):
         "packages/api/package.json": json.dumps(
             {"name": "api", "scripts": scripts, "dependencies": dependencies}
         ),
-        "packages/api/count.js": 'require("fs").appendFileSync("/data/count", "x")',
+        "packages/api/migrate.js": 'require("fs").appendFileSync("/data/count", "x")',
         "packages/api/server.js": server,
     }
     projects.write(home / "monorepo", files)

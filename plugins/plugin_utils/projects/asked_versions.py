@@ -44,6 +44,8 @@ def python(read: Read) -> Asked | None:
     for name, text in _files(read, ".python-version", "runtime.txt"):
         if found := re.search(r"(?m)^\s*(?:c?python[-@]?)?(3\.\d+)", text):
             return Asked(found[1], name)
+    if asked := _of_manager(read, "python", r"3\.\d+"):
+        return asked
     if found := re.search(r"(?m)^python_(?:full_)?version\s*=\s*.(3\.\d+)", read("Pipfile") or ""):
         return Asked(found[1], "Pipfile")
     wanted = _required_python(read("pyproject.toml") or "")
@@ -72,12 +74,22 @@ def node(read: Read) -> Asked | None:
         word = re.sub(r"#.*", "", text).strip().lower().removeprefix("lts/")
         if found := re.match(r"v?(\d+)", NODE_NAMES.get(word, word)):
             return Asked(found[1], name)
+    if asked := _of_manager(read, "node(?:js)?", r"\d+"):
+        return asked
     try:
         wanted = str(json.loads(read("package.json") or "{}")["engines"]["node"])
     except (ValueError, KeyError, TypeError):
         return None
     version = fitting_node(wanted)
     return Asked(version, "package.json") if version else None
+
+
+def _of_manager(read: Read, tool: str, version: str) -> Asked | None:
+    """Return the version in the file of asdf or mise. `tool` and `version` are regular expressions."""
+    for name, text in _files(read, ".tool-versions", "mise.toml"):
+        if found := re.search(rf"(?m)^{tool}[ =\"']+({version})", text):
+            return Asked(found[1], name)
+    return None
 
 
 def fitting_node(*ranges: str) -> str:

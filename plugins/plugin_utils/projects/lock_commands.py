@@ -92,13 +92,12 @@ def lock_command(
     listed = next((name for name in REQUIREMENTS if read(name) is not None), "")
     is_pipenv = "Pipfile" in names and not listed and "pyproject.toml" not in names
     default = "poetry.lock" if is_poetry else "Pipfile.lock" if is_pipenv else ""
-    if "pyproject.toml" in names and _is_member(read):
-        return EXPORT["uv.lock"].format(folder=place, lock=lock, groups=_groups(project, groups, "uv.lock"))
-    if exported := next((name for name in EXPORT if name in names), default):
-        first = "" if exported in names else CREATE[exported]
-        return (first + EXPORT[exported]).format(
-            folder=place, lock=lock, groups=_groups(project, groups, exported)
-        )
+    is_member = "pyproject.toml" in names and _is_member(read)
+    if exported := "uv.lock" if is_member else next((name for name in EXPORT if name in names), default):
+        command = ("" if is_member or exported in names else CREATE[exported]) + EXPORT[exported]
+        # For uv, --no-dev wins over --group dev.
+        command = command.replace(" --no-dev", "") if "dev" in (groups or ()) else command
+        return command.format(folder=place, lock=lock, groups=_groups(project, groups, exported))
     source = listed if listed and not about.get("dependencies") else "pyproject.toml"
     if source not in names and not listed and "setup.py" in names:
         source = "setup.py"

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import os
 import re
 import shutil
 import sys
@@ -23,7 +22,10 @@ from tandem_cli.runner import collection
 from tandem_cli.runner.running import execute, folder_problem
 from tandem_cli.scaffold import catalog
 from tandem_cli.scaffold.addressing import address_variables, private_network
-from tandem_cli.scaffold.application import Application, NotLocked, NotReady
+from tandem_cli.scaffold.apps import writing
+from tandem_cli.scaffold.apps.application import SERVICE, Application
+from tandem_cli.scaffold.apps.project import NotLocked, NotReady
+from tandem_cli.scaffold.apps.reading import read_application
 from tandem_cli.scaffold.compose.writing import Import
 from tandem_cli.scaffold.hosts import Server, addresses, choose_observability, hosts_text, servers_of
 from tandem_cli.scaffold.inventory import (
@@ -35,9 +37,8 @@ from tandem_cli.scaffold.inventory import (
     ssh_user,
     write_files,
 )
-from tandem_cli.scaffold.locks import lock_packages
+from tandem_cli.scaffold.locks import import_lock, lock_packages
 from tandem_cli.scaffold.networks import networks, outside, own_addresses
-from tandem_cli.scaffold.projects import read_application
 from tandem_cli.scaffold.signs import MARK, count_todos
 
 EXAMPLES = collection.FOLDER / "examples"
@@ -78,12 +79,18 @@ def application(value: str, folder: Path, groups: Sequence[str] | None = None) -
     """Read an application for the inventory in a folder; an empty value is none. With `groups`, it is locked again."""
     try:
         try:
-            return read_application(Path(value), groups) if value else None
+            return read_application(Path(value), groups, folder) if value else None
         except NotLocked as error:
-            lock_packages(error.command, error.folder, folder / SECRETS)
-            return read_application(Path(value))
+            error.folder.mkdir(parents=True, exist_ok=True)
+            if error.command:
+                lock_packages(error.command, error.folder, folder / SECRETS)
+            else:
+                import_lock(error.folder, folder / SECRETS)
+        return read_application(Path(value), None, folder)
+    except OSError as error:
+        raise click.UsageError(f"{error.filename}: {error.strerror}") from None
     except NotReady as error:
-        steps = [f"  {number}. {step}" for number, step in enumerate(error.steps, start=1)]
+        steps = [f"  {number}. {step}" for number, step in enumerate(error.args, start=1)]
         raise click.UsageError("\n".join([f"{value} can't be deployed yet. Next:", *steps])) from None
 
 
@@ -170,10 +177,10 @@ def public_name(files: Iterable[Path]) -> str:
 def write_own_files(application: Application, name: str, folder: Path) -> None:
     """Write the files that an application's entry names; those that exist stay as they are."""
     for path, text in application.files.items():
-        file = folder / catalog.filled(path, name)
+        file = folder / writing.filled(path, {SERVICE: name})
         if not file.exists():
             file.parent.mkdir(parents=True, exist_ok=True)
-            file.write_text(catalog.filled(text, name), encoding="utf-8")
+            file.write_text(writing.filled(text, {SERVICE: name}), encoding="utf-8")
             click.echo(f"Created {file}")
 
 
@@ -182,16 +189,18 @@ def application_entries(
 ) -> Iterator[str]:
     """Return the entries of the applications that a catalog lacks, and write their files. `name`: the public one."""
     for one in applications:
-        if entry := catalog.new_entry(one, known, folder, name, hostname):
-            write_own_files(one, catalog.new_name(one, known), folder)
+        if not writing.is_known(one, known, folder):
+            service, entry = (
+                catalog.new_name(one.name, known),
+                writing.new_entry(one, known, folder, name, hostname),
+            )
+            write_own_files(one, service, folder)
+            for remark in (remark for remark in one.remarks if not remark.is_todo):
+                click.echo(
+                    f"Note on {service}: {catalog.one_line(writing.filled(remark.text, {SERVICE: service}))}"
+                )
             yield entry
             known = {**known, **catalog.read(catalog.add(EMPTY_CATALOG, entry))}
-            if (one.path / ".env").is_file() and "static" not in one.keys:
-                path = os.path.relpath(one.path / ".env", folder)
-                click.echo(
-                    f"Releases are without {one.path / '.env'}. If the service needs it, add  env_file: {path}  to its "
-                    "entry"
-                )
 
 
 def catalog_file(folder: Path) -> Path:
@@ -356,7 +365,7 @@ def copy_example(name: str, folder: Path) -> str:
     "apps",
     multiple=True,
     type=click.Path(),
-    help="Folder of an application, or a program; can be repeated. Empty: none yet.",
+    help="Folder of an application, a program, or name==version of PyPI; can be repeated. Empty: none yet.",
 )
 @click.option(
     "--example",

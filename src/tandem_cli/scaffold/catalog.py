@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-import os
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from pathlib import Path
 from typing import Any
 
 import yaml
+from ansible_collections.tandem.platform.plugins.plugin_utils import component
+from ansible_collections.tandem.platform.plugins.plugin_utils.model import names
 
 from tandem_cli.runner.syntax import Loader
-from tandem_cli.scaffold.application import PUBLIC_NAME, SERVICE, Application
 from tandem_cli.scaffold.signs import MARK, Entry
 
 Services = Mapping[str, Mapping[str, Any]]
@@ -57,58 +56,16 @@ def read(text: str) -> dict[str, dict[str, Any]]:
     return {str(name): entry for name, entry in entries.items() if isinstance(entry, dict)}
 
 
-def new_name(application: Application, services: Services) -> str:
-    """Return a name for an application's entry that no other one has."""
-    numbered = (f"{application.name[:17]}-{number}" for number in range(2, len(services) + 3))
-    return next(name for name in (application.name, *numbered) if name not in services)
-
-
-def new_entry(
-    application: Application,
-    services: Services,
-    folder: Path,
-    public_name: str = ANY_NAME,
-    hostname: str = "",
-) -> str:
-    """Return the entries of an application and its parts as YAML; empty if the catalog has it.
-
-    `folder`: where relative paths of the catalog start. `public_name`: at which users reach the platform.
-    `hostname`: at which they reach only this application.
-    """
-    path = os.path.relpath(application.path, folder)
-    known = ((entry.get(application.source), entry.get("working_dir")) for entry in services.values())
-    if (path, application.keys.get("working_dir")) in known:
-        return ""
-    name, undecided = new_name(application, services), list(application.open)
-    keys: dict[str, Any] = {
-        application.source: path,
-        "hosts": "app",
-        **application.keys,
-        **application.health(),
-    }
-    if "env_file" in keys:
-        keys["env_file"] = os.path.relpath(keys["env_file"], folder)
-    address, public_name = place(application, name, services, hostname), hostname or public_name
-    if "static" in application.keys:
-        keys = {"app": path, "static": True} | {
-            key: address[key] for key in ("hostnames", "routes") if key in address
-        }
-    elif application.is_web:
-        keys = {application.source: path, "hosts": "app", **address} | keys
-    else:
-        keys["connects"] = ["internet"]  # such as a bot that polls
-    if application.path.is_dir():
-        keys["strict_files"] = True
-    shared = [entry for entry in services.values() if not hostname and "hostnames" not in entry]
-    for key in ("static_files", "uploads"):
-        if any(entry.get(key, {}).keys() & keys.get(key, {}).keys() for entry in shared):
-            undecided.append(
-                f"another service has the paths of its files: add hostnames, and  {key}: {flow(keys.pop(key))}"
-            )
-    entries = {name: keys} | {
-        f"{name}-{end}": {"part_of": name, **part} for end, part in application.parts.items()
-    }
-    return entries_text(filled(entries, name, public_name), filled(undecided, name, public_name))
+def new_name(wanted: str, services: Services) -> str:
+    """Return a name that no other entry and no component has."""
+    taken = {*services, *names.RESERVED_SERVICE_NAMES, *component.reserved_names(component.load_components())}
+    tried = [
+        wanted,
+        *(f"{start}-{number}" for start in (wanted[:17], "my") for number in range(2, len(services) + 3)),
+    ]
+    return next(
+        one for one in tried if one not in taken and not names.is_reserved_database(one.replace("-", "_"))
+    )
 
 
 def entries_text(entries: Services | Mapping[str, Entry], undecided: Iterable[str]) -> str:
@@ -142,17 +99,6 @@ def entry_lines(entry: Entry) -> Iterator[str]:
             yield f"{INDENT}{key}: {flow(as_written(value))}{comment(key)}"
 
 
-def filled(value: Any, service: str, public_name: str = ANY_NAME) -> Any:
-    """Return a value with the names in the place of their marks."""
-    if isinstance(value, dict):
-        return {key: filled(item, service, public_name) for key, item in value.items()}
-    if isinstance(value, list):
-        return [filled(item, service, public_name) for item in value]
-    return (
-        value.replace(SERVICE, service).replace(PUBLIC_NAME, public_name) if isinstance(value, str) else value
-    )
-
-
 def lines(keys: Mapping[str, Any]) -> Iterator[str]:
     """Return the lines of an entry; mappings that people will extend have a line for each key."""
     for key, value in keys.items():
@@ -163,7 +109,7 @@ def lines(keys: Mapping[str, Any]) -> Iterator[str]:
             yield f"{INDENT}{key}: {flow(value)}{comment(key, keys)}"
 
 
-def place(application: Application, name: str, services: Services, hostname: str) -> dict[str, Any]:
+def place(name: str, services: Services, hostname: str) -> dict[str, Any]:
     """Return a port and a route that no other service has; the first service of a name gets the route `/`."""
     ports = [port for entry in services.values() if isinstance(port := entry.get("port"), int)]
     port = max([FIRST_PORT, *(used // PORT_STEP * PORT_STEP + PORT_STEP for used in ports)])
@@ -174,8 +120,7 @@ def place(application: Application, name: str, services: Services, hostname: str
     ]
     if "/" not in routes:
         return {"port": port, "routes": ["/"]}
-    route = f"/{name}/"
-    return {"port": port, "routes": [route]} | ({} if application.serves(route) else {"strip_prefix": True})
+    return {"port": port, "routes": [f"/{name}/"]}
 
 
 def flow(value: Any) -> str:

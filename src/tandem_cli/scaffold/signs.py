@@ -70,10 +70,19 @@ class Signs:
         branch = self.get(*place)
         return list(branch) if isinstance(branch, dict) else []
 
+    def places(self, *place: str) -> list[Place]:
+        """Return the places of all signs in a branch."""
+        inner = [(*place, name) for name in self.names(*place)]
+        return [found for one in inner for found in self.places(*one) or [one]]
+
     def use(self, *place: str) -> str:
         """Record that a sign is translated, and return its description. The signs in a branch are used one by one."""
         self._used.add(place)
         return describe(place)
+
+    def is_used(self, *place: str) -> bool:
+        """Return whether a sign is translated."""
+        return place in self._used
 
     def take(self, *place: str, default: Any = None) -> Any:
         """Use a sign, and return its value. A branch is not a value: it stays unused, and gives the default."""

@@ -1,12 +1,8 @@
 """Entries are added to a catalog without a change of the rest."""
 
-from pathlib import Path
-
 import pytest
-import yaml
 
 from tandem_cli.scaffold import catalog
-from tandem_cli.scaffold.application import Application
 
 ENTRY = "shop:\n  app: shop\n"
 
@@ -36,46 +32,10 @@ def test_another_form_is_left_alone(text):
         catalog.add(text, ENTRY)
 
 
-def test_each_service_has_its_own_name_port_and_route():
-    services = {"web": {"app": "other", "port": 5230, "routes": ["/"]}, "job": {"command": ["work"]}}
-    keys = {"wsgi": "web:app"}
-    entry = yaml.safe_load(
-        catalog.new_entry(Application("web", Path("/shop/web"), keys), services, Path("/shop"))
-    )
-    assert entry == {
-        "web-2": {
-            **{"app": "web", "hosts": "app", "port": 5300, "routes": ["/web-2/"], "strip_prefix": True},
-            **{"wsgi": "web:app", "health": "tcp"},
-        }
-    }
-
-
 def test_a_catalog_from_a_template_has_no_known_entries():
     assert catalog.read("services: '{{ a }}'\n") == {}
 
 
-def test_an_application_is_added_once():
-    services = {"renamed": {"app": "../web"}}
-    assert catalog.new_entry(Application("web", Path("/web"), {}), services, Path("/shop")) == ""
-
-
-def test_a_site_has_neither_hosts_nor_port():
-    entry = catalog.new_entry(Application("web", Path("/shop/web"), {"static": True}), {}, Path("/shop"))
-    assert yaml.safe_load(entry) == {"web": {"app": "web", "static": True, "routes": ["/"]}}
-    entry = catalog.new_entry(
-        Application("web", Path("/shop/web"), {"static": True}), {"a": {"routes": ["/"]}}, Path("/shop")
-    )
-    assert yaml.safe_load(entry)["web"]["routes"] == ["/web/"]
-
-
-def test_the_path_of_an_image():
-    web = Application("web", Path("/inventory/web"), {}, source="image")
-    entry = catalog.new_entry(web, {}, Path("/inventory"))
-    assert entry.splitlines()[:4] == ["web:", "  image: web", "  hosts: app", "  port: 5000"]
-    assert catalog.new_entry(web, {"web": {"image": "web"}}, Path("/inventory")) == ""
-
-
-def test_a_program_that_answers_no_requests_sends_some():
-    bot = Application("bot", Path("/shop/bot"), {"command": ["bot"]}, is_web=False)
-    entry = yaml.safe_load(catalog.new_entry(bot, {}, Path("/shop")))
-    assert entry == {"bot": {"app": "bot", "hosts": "app", "command": ["bot"], "connects": ["internet"]}}
+@pytest.mark.parametrize(("wanted", "name"), [("shop", "shop"), ("web", "web-2"), ("nginx", "nginx-2")])
+def test_a_name_is_neither_taken_nor_reserved(wanted, name):
+    assert catalog.new_name(wanted, {"web": {}}) == name

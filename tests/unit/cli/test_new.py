@@ -223,7 +223,19 @@ def test_a_file_with_variables_is_named(shop, tmp_path):
     for name in ("package.json", "package-lock.json", "server.js", ".env"):
         (tmp_path / "web" / name).write_text("{}")
     result = shop(*ANSWERS, f"--app={tmp_path}/web")
-    assert "add  env_file: ../web/.env  to its entry" in result.output
+    assert f"Note on web: releases are without {tmp_path}/web/.env" in result.output
+
+
+def test_the_last_line_counts_the_open_todos(shop, tmp_path):
+    (tmp_path / "site").mkdir()
+    (tmp_path / "site/index.html").write_text("")
+    (tmp_path / "site/.htaccess").write_text("Require valid-user")
+    for _ in range(2):
+        last = shop(*ANSWERS, f"--app={tmp_path}/site").output.splitlines()[-1]
+        assert "has 1 open TODO." in last and "valid" not in last.replace(str(tmp_path), "")
+    file = tmp_path / "shop" / CATALOG
+    file.write_text(file.read_text().replace("# TODO: ", "# "))
+    assert shop(f"--app={tmp_path}/site").output.splitlines()[-1].startswith("The inventory is valid")
 
 
 def test_a_second_attempt_continues(shop, tmp_path, monkeypatch):

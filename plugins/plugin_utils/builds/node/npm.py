@@ -90,6 +90,17 @@ def install_with_pnpm(folder: Path, sandbox: Sandbox, pnpm: Path, options: Seque
             _without_logins(folder, sandbox, [*install, "--prefer-offline"], pnpm, [Path(place)])
 
 
+def import_lock(folder: Path, sandbox: Sandbox, pnpm: Path) -> None:
+    """Write the lock of pnpm with the versions of a project's yarn.lock. Raises `NpmError` and `SandboxError`."""
+    settings = (
+        "ignore-scripts=true",
+        "package-manager-strict=false",
+        "manage-package-manager-versions=false",
+    )
+    options = [NO_HOOKS, *(f"--config.{one}" for one in (*settings, f"store-dir={folder / '.pnpm-store'}"))]
+    _without_logins(folder, sandbox, ["import", *options], pnpm)
+
+
 def _with_logins(folder: Path, sandbox: Sandbox, arguments: Sequence[str], notes: Path) -> bool:
     """Run npm so that it starts only git, and return whether that was all it wanted. See npm_guard.cjs."""
     options = f"{os.environ.get('NODE_OPTIONS', '')} --require {json.dumps(str(GUARD), ensure_ascii=False)}"

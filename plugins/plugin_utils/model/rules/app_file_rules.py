@@ -20,7 +20,7 @@ from ...projects.layout import (
     runs_on_node,
 )
 from ...projects.lock_commands import LOCK_NAME, lock_command, lock_file
-from ...projects.texts import decoded
+from ...projects.texts import decoded, listed
 from ..catalog.service import PYTHON, Service
 from ..project_files import ProjectFiles
 
@@ -73,8 +73,25 @@ def check_app_folder(app: AppFolder, report: Report) -> None:
             f"{shown(service.app)} has no {LOCK_NAME}, which names the exact versions of its packages",
             f"run  {app.lock_command()}{simple}",
         )
-    elif service.serves_wsgi:
-        _check_server(app, app.read(lock), report)
+    else:
+        _check_export(app, app.read(lock) or "", report)
+        if service.serves_wsgi:
+            _check_server(app, app.read(lock), report)
+
+
+def _check_export(app: AppFolder, lock: str, report: Report) -> None:
+    """Warn if the lock of uv or Poetry has other versions than the one that was exported from it."""
+    name = next((name for name in ("uv.lock", "poetry.lock") if name in app.names), None)
+    versions = re.findall(r'(?m)^name = "(.*)"\r?\nversion = "(.*)"', (name and app.read(name)) or "")
+    known = {package for package, _ in versions}
+    exported = re.findall(r"(?m)^([a-z0-9-]+)(?:\[.*\])?==([^\s;]+)", lock)
+    if old := [
+        package for package, version in exported if package in known and (package, version) not in versions
+    ]:
+        report.warn(
+            f"{app.where}: {name} has another version of {listed(old)} than the lock that releases install. "
+            f"Next: run  {app.lock_command()}"
+        )
 
 
 def _check_program(app: AppFolder, report: Report) -> None:

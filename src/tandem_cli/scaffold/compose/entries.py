@@ -15,7 +15,7 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.part
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.service_names import is_of_unit
 
 from tandem_cli.scaffold import catalog
-from tandem_cli.scaffold.application import Application, label
+from tandem_cli.scaffold.application import label
 from tandem_cli.scaffold.compose import addresses, processes
 from tandem_cli.scaffold.compose.containers import (
     APP,
@@ -287,7 +287,8 @@ def _add_servers(service: Service, names: Mapping[str, str], migrate: list[str] 
 
 def _place(service: Service, serves: Web, entries: catalog.Services, hostname: str) -> dict[str, Any]:
     """Return the ports and routes of a service."""
-    found = catalog.place(Application(service.name, Path(), {}), service.name, entries, hostname)
+    found = catalog.place(service.name, entries, hostname)
+    found |= {} if found["routes"] == ["/"] else {"strip_prefix": True}
     ports = {"port": found.pop("port"), "container_port": serves.port}
     if serves.rank is None:
         return ports

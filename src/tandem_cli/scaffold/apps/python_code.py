@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import ast
+import posixpath
+import re
 from collections.abc import Iterable, Iterator, Mapping
-from pathlib import Path
+from pathlib import PurePosixPath
 from typing import NamedTuple
 
 Modules = Mapping[str, ast.Module]
@@ -12,9 +14,12 @@ Modules = Mapping[str, ast.Module]
 # Calls that return an application.
 WSGI = {"APIFlask", "Bottle", "Dash", "Eve", "Flask", "default_app", "get_wsgi_application", "make_wsgi_app"}
 ASGI = {"ASGIApp", "FastAPI", "Litestar", "ProtocolTypeRouter", "Quart", "Starlette", "get_asgi_application"}
+ASGI |= {"FastHTML", "Sanic", "fast_app"}
 ATTRIBUTES = ("app", "application")
 ENTRY_MODULES = ("wsgi", "asgi")
 LIKELY_MODULES = (*ENTRY_MODULES, "app", "main", "application", "api", "server")
+SETTINGS = re.compile(r"DJANGO_SETTINGS_MODULE'(?:, |\] = )'([\w.]+)'")
+OF_TOOLS = re.compile(r"celery|worker|tasks|^manage$|^(scripts|tools|migrations)\.")
 
 
 class Found(NamedTuple):
@@ -24,18 +29,35 @@ class Found(NamedTuple):
     is_asgi: bool
 
 
-def read_modules(files: Iterable[Path], base: Path) -> dict[str, ast.Module]:
-    """Return the modules below `base` by name, without files that this Python can't parse."""
-    found = {}
-    for path in files:
-        if path.suffix != ".py" or not path.is_relative_to(base):
-            continue
-        parts = path.relative_to(base).with_suffix("").parts
-        try:
-            found[".".join(parts).removesuffix(".__init__")] = ast.parse(path.read_bytes())
-        except (SyntaxError, ValueError):
-            continue
-    return found
+class Code(NamedTuple):
+    """The modules of a project. `base`: the folder in which its imports begin. `servers`: the likeliest first."""
+
+    base: str
+    modules: Modules
+    servers: list[Found]
+
+
+def read_code(trees: Mapping[str, ast.Module]) -> Code:
+    """Find the web applications of a project. `trees`: its modules by path."""
+    has_source = "src/__init__.py" not in trees and any(name.startswith("src/") for name in trees)
+    for base in ["src"] * has_source + ["."]:
+        if servers := applications(modules := modules_below(trees, base)):
+            start = servers[0].target.partition(":")[0]
+            if root := import_root(modules, start, *SETTINGS.findall(ast.unparse(modules[start]))):
+                base = posixpath.normpath(f"{base}/{root.replace('.', '/')}")
+                servers = applications(modules := modules_below(trees, base))
+            return Code(base, modules, servers)
+    return Code(".", modules, [])
+
+
+def modules_below(trees: Mapping[str, ast.Module], base: str) -> dict[str, ast.Module]:
+    """Return the modules below a folder by name. `trees`: by path."""
+    paths = {PurePosixPath(name): tree for name, tree in trees.items()}
+    return {
+        ".".join(path.relative_to(base).with_suffix("").parts).removesuffix(".__init__"): tree
+        for path, tree in paths.items()
+        if path.is_relative_to(base)
+    }
 
 
 def applications(modules: Modules) -> list[Found]:
@@ -70,11 +92,12 @@ def applications(modules: Modules) -> list[Found]:
     return [found for _, found in sorted(ranked)]
 
 
-def rank(module: str, attribute: str, is_factory: bool = False) -> tuple[bool, bool, int, int]:
-    """Return a value that is smaller for likelier applications."""
+def rank(module: str, attribute: str, is_factory: bool = False) -> tuple[bool, bool, bool, int, int]:
+    """Return a value that is smaller for likelier applications. Modules of workers and tools create one, too."""
     last = module.rpartition(".")[2]
     order = LIKELY_MODULES.index(last) if last in LIKELY_MODULES else len(LIKELY_MODULES)
-    return (not is_factory and attribute not in ATTRIBUTES, is_factory, order, module.count("."))
+    is_unusual = not is_factory and attribute not in ATTRIBUTES and last not in ENTRY_MODULES
+    return bool(OF_TOOLS.search(module)), is_unusual, is_factory, order, module.count(".")
 
 
 def statements(body: Iterable[ast.AST]) -> Iterator[ast.AST]:
@@ -92,7 +115,10 @@ def bound(node: ast.AST) -> list[str]:
     if isinstance(node, ast.ImportFrom):
         return [alias.asname or alias.name for alias in node.names]
     targets = node.targets if isinstance(node, ast.Assign) else [getattr(node, "target", None)]
-    return [target.id for target in targets if isinstance(target, ast.Name)]
+    firsts = [
+        target.elts[0] if isinstance(target, ast.Tuple) and target.elts else target for target in targets
+    ]
+    return [target.id for target in firsts if isinstance(target, ast.Name)]
 
 
 def calls(node: ast.AST) -> set[str]:

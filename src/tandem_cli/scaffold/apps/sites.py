@@ -1,0 +1,63 @@
+"""Static sites. The callers have a positive sign for one: an index.html, or a generator of sites."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.sources import folders
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.static import server_code
+from ansible_collections.tandem.platform.plugins.plugin_utils.builds.static.static_sites import OUTPUTS
+
+from tandem_cli.scaffold.apps import node_locks, processes, variables
+from tandem_cli.scaffold.apps.application import Application
+from tandem_cli.scaffold.apps.project import NotReady
+
+COPIED = ("public/", "static/")  # bundlers publish these folders as they are
+OUTPUT = re.compile(r"""\b(?:outDir|distDir|buildDirectory)["']?\s*:\s*["'](?:\./)?([^"']*?)/?["']""")
+
+
+def published_code(folder: Path, is_built: bool = False) -> str:
+    """Return the files with code for a server that a site would publish. Deployments also check what it builds."""
+    names = [name for name in folders.read_site(folder) if not is_built or name.startswith(COPIED)]
+    return str(server_code.in_folder(folder, names))
+
+
+def decide(app: Application, folder: Path, generator: str = "") -> Application:
+    """Make an application the site in a folder, which `generator` builds. Raises `NotReady`."""
+    project, app.path, app.is_web = app.project, folder, False
+    if found := published_code(folder, bool(generator)):
+        fix = f"{server_code.FIX[0].upper()}{server_code.FIX[1:]}"
+        raise NotReady(f"{fix}: {server_code.PROBLEM.format(names=found)}", f"Or, {server_code.DOWNLOADS}")
+    if generator and (project.root != folder or "build" not in project.scripts):
+        reason = "Tandem builds a site only outside of a workspace, with its script `build`"
+        raise NotReady(
+            f"Build {folder} yourself: {reason}", "Name the folder with its index.html, such as dist"
+        )
+    app.set("static", True, generator or "it has an index.html")
+    for line in (*app.declared("web"), *app.declared("build")):
+        rest = [step for step in processes.steps(app, line.text) if not processes.INSTALLS.fullmatch(step)]
+        if all(
+            step in project.scripts.get("build", "") or re.search("serve|dev|start", step) for step in rest
+        ):
+            app.note(f"{line.place[0]}: a site needs no  {line.text}", *line.place)
+    code = project.glob("api/*.[jt]s", "functions/*.[jt]s", "server/*.[jt]s", "server.[jt]s", "server/api")
+    if code := [*code, *(row.name for row in app.take("postgres", "sqlite", "other database"))]:
+        app.todo(f"it has {code[0]}, but a site runs no code. If it needs a server, write a script `start`")
+    if generator:
+        _check_build(app, node_locks.package_manager(project))
+    return app
+
+
+def _check_build(app: Application, tool: str) -> None:
+    for folder in set(OUTPUT.findall(app.project.config)[:1]) - set(OUTPUTS):
+        app.todo(f"its build may write into {folder}, but the pages must be in dist, build, out or public")
+    for row in app.take("download"):
+        app.todo(f"the build of a site has no network, and may fail to download {row.name}")
+    if found := re.search(r"\b(yarn|bunx?)\s", app.project.scripts["build"]):
+        app.todo(f"builds have no {found[1]}: write {tool} instead in the scripts of the build")
+    needed = [one.name for one in variables.like(app, ".*") if one.is_needed or "localhost" in one.default]
+    if needed and not app.project.glob(".env.production"):
+        app.todo(
+            f"its build gets variables from the project's .env.production; write there {', '.join(needed)}"
+        )
