@@ -219,7 +219,7 @@ def add_to_catalog(
     text = before = read_yaml(file) if file.exists() else ""
     text = text or EMPTY_CATALOG
     entries = (
-        compose.entries
+        partial(compose.entries, public_name(files))
         if compose
         else partial(application_entries, applications, folder, public_name(files), hostname)
     )

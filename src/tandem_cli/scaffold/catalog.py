@@ -68,12 +68,9 @@ def new_name(wanted: str, services: Services) -> str:
     )
 
 
-def entries_text(entries: Services | Mapping[str, Entry], undecided: Iterable[str]) -> str:
+def entries_text(entries: Mapping[str, Entry], undecided: Iterable[str]) -> str:
     """Return a service and its parts as YAML, with a comment for each thing that the user has to decide."""
-    blocks = [
-        [f"{name}:", *(entry_lines(one) if isinstance(one, Entry) else lines(one))]
-        for name, one in entries.items()
-    ]
+    blocks = [[f"{name}:", *entry_lines(one)] for name, one in entries.items()]
     blocks[0] += [f"{INDENT}# {MARK}: {one_line(text)}" for text in undecided]
     return "".join(f"{line}\n" for block in blocks for line in block)
 
@@ -99,16 +96,6 @@ def entry_lines(entry: Entry) -> Iterator[str]:
             yield f"{INDENT}{key}: {flow(as_written(value))}{comment(key)}"
 
 
-def lines(keys: Mapping[str, Any]) -> Iterator[str]:
-    """Return the lines of an entry; mappings that people will extend have a line for each key."""
-    for key, value in keys.items():
-        if (key in ("build", "environment") and value) or (key == "files" and len(value) > 1):
-            yield f"{INDENT}{key}:"
-            yield from (f"{INDENT * 2}{flow(inner)}: {flow(item)}" for inner, item in value.items())
-        else:
-            yield f"{INDENT}{key}: {flow(value)}{comment(key, keys)}"
-
-
 def place(name: str, services: Services, hostname: str) -> dict[str, Any]:
     """Return a port and a route that no other service has; the first service of a name gets the route `/`."""
     ports = [port for entry in services.values() if isinstance(port := entry.get("port"), int)]
@@ -129,26 +116,6 @@ def flow(value: Any) -> str:
         value, Dumper=Dumper, default_flow_style=True, width=2**30, allow_unicode=True, sort_keys=False
     )
     return text.removesuffix("...\n").strip()
-
-
-def comment(key: str, keys: Mapping[str, Any]) -> str:
-    """Return what a user should know about the value of a key."""
-    text = {
-        "broker": "its address is in BROKER_URL",
-        "database": "its address is in DATABASE_URL",
-        "update_order": "two processes share the volume during a release",
-        "uploads": "everybody can read these files",
-        "strip_prefix": "the service receives paths without the route",
-    }.get(key, "")
-    if key == "database" and "${database:" in str(keys.get("environment")):
-        text = "its address is in `environment`"
-    if key == "database" and not keys[key].keys() & {"as_owner", "migrate"}:
-        text += "; add `migrate`, the command that creates the tables"
-    if key == "health" and keys[key] == "tcp":
-        text = "better: a page that returns 200 when it can process requests"
-    if key == "command" and not keys.keys() & {"image", "port", "part_of"}:
-        text = "without `port` and `routes`: no web application was found"
-    return text and f"  # {text}"
 
 
 def add(text: str, entry: str) -> str:

@@ -1,5 +1,6 @@
 """`tandem new --compose`: the entries that it writes, what it says that it leaves out, and files that it refuses."""
 
+import json
 import random
 import re
 import shutil
@@ -16,6 +17,7 @@ from tandem_cli.scaffold.compose import reading
 from tandem_cli.scaffold.compose.syntax import ComposeError
 from tandem_cli.scaffold.compose.writing import Import
 from tests.support.code_blocks import code_blocks
+from tests.unit.cli.compose_projects import translated, write
 from tests.unit.cli.test_new import CATALOG
 
 FILES = Path(__file__).parent / "compose"
@@ -27,7 +29,7 @@ BESIDE = {
     "mail.txt": "of-mail\n",
 }
 DATABASE = "${database:user}:${database:password}@${database:host}:${database:port}/${database:name}"
-OWNER = {"local_port": True, "tls": False, "as_owner": True}
+OWNER = {"local_port": True, "tls": False, "as_owner": True, "pool": 16}
 ANSWERS = ["--name=shop.example.org", "--hosts=192.0.2.1", "--operators=", "--no-observability"]
 
 
@@ -40,23 +42,15 @@ def project(tmp_path, monkeypatch):
     return tmp_path / "notes"
 
 
-def translated(*files, profiles=()):
-    """Return the entries, and the report."""
-    made = Import(files, profiles, files[0].parent.parent / "shop", "")
-    made.read({})
-    return {
-        name: entry for service in made.services for name, entry in service.entries.items()
-    }, made.report()
-
-
 def test_workers_become_parts_and_servers_those_of_the_platform(project):
-    entries, report = translated(project / "workers.yaml")
+    entries, todos, notes, *_ = translated(project / "workers.yaml")
     assert entries["web"] == {
         "image": "../notes",
         "hosts": "app",
         "port": 5000,
         "container_port": 8000,
         "routes": ["/"],
+        "requests": {"max_size": "1G"},
         "build": {"args": {"VERSION": "2"}},
         "strict_files": True,
         "instances": 2,
@@ -84,14 +78,8 @@ def test_workers_become_parts_and_servers_those_of_the_platform(project):
         "same_user": True,
     }
     assert entries["web-beat"]["run_on"] == "one_host" and len(entries) == 3
-    for left_out in (
-        "ports 9229:9229",
-        "cap_add",
-        "build.args.NPM_TOKEN",
-        "--profile tools",
-        "database queue",
-    ):
-        assert left_out in report
+    assert all(text in todos for text in ("cap_add", "build.args.NPM_TOKEN", "database notes_queue"))
+    assert all(text in notes for text in ("ports (9229:9229)", "--profile tools", "1 MiB"))
     made = Import([project / "workers.yaml"], [], project, "")
     made.read({})
     made.write_script()
@@ -105,7 +93,7 @@ def test_workers_become_parts_and_servers_those_of_the_platform(project):
 
 
 def test_routes_come_from_the_proxy_and_calls_from_the_variables(project):
-    entries, report = translated(project / "proxy.yaml")
+    entries, todos, *_ = translated(project / "proxy.yaml")
     front, api = entries["front"], entries["api"]
     assert (front["image"], front["container_port"], front["hostnames"]) == (
         "example/front:latest",
@@ -126,19 +114,60 @@ def test_routes_come_from_the_proxy_and_calls_from_the_variables(project):
         "DB_NAME": "${database:name}",
         "DB_PASSWORD_FILE": "/run/secrets/database_password",
         "MAIL_KEY_FILE": "/run/secrets/mail_key",
-        "JDBC": "jdbc:postgresql://${database:host}:${database:port}/${database:name}",
+        "DB_URL": "jdbc:postgresql://${database:host}:${database:port}/${database:name}",
         "DOTNET": "Host=${database:host};Database=${database:name};"
         "Username=${database:user};Password=${database:password}",
     }
-    assert "volume /var/run/docker.sock: left out" in report and "Before you deploy" not in report
+    assert todos.startswith("the volume /var/run/docker.sock is left out") and "\n" not in todos
 
 
 def test_what_the_platform_lacks_is_named(project):
-    _, report = translated(project / "mysql.yaml")
-    undecided = report.partition("Before you deploy:")[2]
-    for text in ("it needs mysql", "DB_HOST still names the container db", "its command still names"):
-        assert text in undecided
-    assert "is now public" in report
+    assert (
+        "db is still named in its command, DB_HOST: it is not deployed"
+        in translated(project / "mysql.yaml").todos
+    )
+
+
+@pytest.mark.parametrize(
+    ("other", "said"),
+    [
+        ({"image": "a"}, "no command and no `restart`"),
+        ({"image": "a", "command": "seed", "restart": "no"}, "tandem run web seed"),
+        ({"image": "b", "restart": "no"}, "with an image of its own"),
+        ({"image": "adminer", "ports": ["8080:8080"]}, "should not be public"),
+        ({"image": "offen/docker-volume-backup"}, "the platform makes backups"),
+        ({"image": "postgres"}, "its data stays"),
+    ],
+)
+def test_a_container_that_is_left_out_is_a_todo(tmp_path, other, said):
+    web = {"image": "a", "command": "serve", "ports": ["80:80"], "restart": "always"}
+    result = translated(write(tmp_path, {"web": web, "other": other}))
+    assert list(result.entries) == ["web"] and said in result.todos
+
+
+def test_an_ordinary_project_has_no_todo_and_each_key_has_its_source(tmp_path):
+    web = {
+        "build": ".",
+        "ports": ["80:8000"],
+        "restart": "always",
+        "volumes": ["up:/up"],
+        "depends_on": ["db"],
+    }
+    web |= {
+        "environment": ["DATABASE_URL=postgres://a:b@db/c"],
+        "healthcheck": {"test": "curl localhost:8000"},
+    }
+    services = {"web": web, "db": {"image": "postgres:17", "volumes": ["data:/var/lib/postgresql/data"]}}
+    result = translated(write(tmp_path, services, {"Dockerfile": "FROM a"}, volumes={"up": None, "data": {}}))
+    assert not result.todos and result.entries["web"]["health"] == "tcp"
+    assert re.findall(r"(?m)^  \w[^#\n]*$", result.text) == ["  environment:"]
+
+
+def test_a_share_is_a_todo_and_an_internal_network_stays_without_the_internet(tmp_path):
+    services = {"web": {"image": "a", "volumes": ["up:/up"], "networks": ["back"]}}
+    top = {"volumes": {"up": {"driver_opts": {"type": "nfs"}}}, "networks": {"back": {"internal": True}}}
+    result = translated(write(tmp_path, services, **top))
+    assert "up.driver_opts.type" in result.todos and "connects" not in result.entries["web"]
 
 
 @pytest.mark.parametrize("name", ["workers", "proxy", "mysql"])
@@ -182,7 +211,11 @@ def test_text_of_the_file_can_not_control_the_terminal(run, project, tmp_path):
     ):
         (project / "compose.yaml").write_text(f"services: {services}")
         output = run("new", str(tmp_path / "shop"), *ANSWERS, f"--compose={project}").output
-        assert r"\x1b[2J\r\n  forged\u202e" in output and not re.search("[\r\u202e]|\n +forged", output)
+        assert (
+            r"\x1b[2J\r\n" in output
+            and r"forged\u202e" in output
+            and not re.search("[\r\u202e]|\n +forged", output)
+        )
 
 
 def test_a_read_only_volume_is_named_and_not_imported(project):
@@ -190,7 +223,7 @@ def test_a_read_only_volume_is_named_and_not_imported(project):
     made = Import([project], [], project, "")
     made.read({})
     made.write_script()
-    assert "volume /maps starts empty" in made.report()
+    assert "volume /srv/web-maps starts empty" in translated(project / "compose.yaml").todos
     assert re.findall(r"volume import (\S+)", made.script_file.read_text()) == ["web:/srv/web-up"]
 
 
@@ -206,7 +239,7 @@ def test_overrides_extends_and_include(project):
     (project / "more").mkdir()
     for name, text in files.items():
         (project / name).write_text(text)
-    found = reading.read([project], [], {}).services
+    found = reading.read([project], [], {}).signs.get("services")
     web = found["web"]
     assert (list(found), web["build"], web["command"]) == (
         ["db", "web"],
@@ -215,15 +248,17 @@ def test_overrides_extends_and_include(project):
     )
     assert (list(web["ports"]), list(web["tmpfs"])) == (["81:81"], ["/a", "/b"])
     assert web["environment"] == {"A": "1", "B": "022", "D": "no", "E": "5"}
-    assert "not read" in reading.read([project / "compose.yaml"], [], {}).notes["compose.override.yaml"][0]
+    assert "not read" in reading.read([project / "compose.yaml"], [], {}).signs.remarks()[0].text
+    (project / ".env").write_text("COMPOSE_FILE=compose.yaml:more/db.yml")
+    assert reading.read([project], [], {}).files == [project / "compose.yaml", project / "more/db.yml"]
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
 def test_files_of_windows(project, encoding):
     file = project / "workers.yaml"
-    expected = translated(file)
+    expected = translated(file)[:4]
     file.write_text(file.read_text(), encoding=encoding, newline="\r\n")
-    assert translated(file) == expected
+    assert translated(file)[:4] == expected
 
 
 @pytest.mark.parametrize(
@@ -290,11 +325,58 @@ def test_no_value_gives_a_traceback(project, seed):
         assert result.exit_code == 0 or "Nothing was changed" in result.output, (key, parent, result.exc_info)
 
 
+LONG_FORMS = """
+services:
+  web:
+    extends: {service: base}
+    profiles: [web]
+    build: {context: ., args: {A: b}, secrets: [{source: mail}]}
+    ports: [{target: 80, published: 80}]
+    env_file: [{path: api.env}]
+    volumes: [{type: volume, source: up, target: /up, volume: {nocopy: true}}]
+    configs: [{source: site, target: /etc/site}]
+    secrets: [{source: mail}]
+    depends_on: {db: {condition: service_started}}
+    networks: {back: {aliases: [a]}}
+    logging: {options: {max-size: 1m}}
+    labels: {traefik.http.routers.web.rule: Host(`a.example.org`)}
+    deploy: {labels: {a: b}}
+  base: {image: a, profiles: [never]}
+  db: {image: postgres, healthcheck: {test: a}, volumes: [{source: data, target: /data}]}
+volumes: {up: {}, data: {driver: local}}
+networks: {back: {ipam: {driver: default}}}
+secrets: {mail: {file: mail.txt}}
+configs: {site: {content: a}}
+"""
+
+
+@pytest.mark.parametrize("name", ["workers", "proxy", "mysql", "long"])
+def test_an_unknown_key_or_label_at_any_level_is_named(project, name):
+    (project / "long.yaml").write_text(LONG_FORMS)
+    chance, profiles = random.Random(name), ["web"] * (name == "long")
+    # Without anchors, and without the extensions that hold them.
+    given = json.loads(json.dumps(yaml.safe_load((project / f"{name}.yaml").read_text())))
+    given = {key: value for key, value in given.items() if key[:2] != "x-"}
+    # In these, a key is the name of a further service, volume or secret.
+    lists = [given.get(key) for key in ("services", "volumes", "networks", "secrets", "configs")]
+    before = translated(project / f"{name}.yaml", profiles=profiles).entries
+    values = [given, *(parent[key] for parent, key in places(given))]
+    for value in values:
+        key = (
+            chance.choice(["", "x-", "traefik.", "traefik.http.routers.web."]) + f"k{chance.getrandbits(32)}"
+        )
+        if isinstance(value, dict) and not any(value is one for one in lists):
+            value[key] = None if value.keys() & {"db", "back", "migrate"} else "a"  # null for a name
+            (project / "compose.yaml").write_text(json.dumps(given))
+            result = translated(project / "compose.yaml", profiles=profiles)
+            assert key in result.text + result.notes or result.entries != before, value
+            del value[key]
+
+
 def test_the_example_of_the_manual(project, monkeypatch):
     given, written = code_blocks("docs/how-to/compose.md", "Coming from docker compose", "yaml")[:2]
     (project / "compose.yaml").write_text(given)
     (project / "Dockerfile").write_text("FROM python")
     monkeypatch.setenv("API_KEY", "a key")
-    made = Import([project], [], project / "shop", "")
-    made.read({})
-    assert made.services[0].entries == yaml.safe_load(written)["services"]
+    entries = translated(project / "compose.yaml").entries
+    assert entries == yaml.safe_load(written.replace("image: ..", "image: ../notes"))["services"]

@@ -1,32 +1,49 @@
-"""Rewrite the variables that point to other containers, so that they point to the platform."""
+"""Rewrite the variables that provably point to another container, so that they point to the platform."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from urllib.parse import unquote
 
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.service_names import url_name
 
 from tandem_cli.scaffold.application import label
-from tandem_cli.scaffold.compose.containers import APP, LACKING, POSTGRES, RABBITMQ, REDIS, Container
+from tandem_cli.scaffold.compose import links
+from tandem_cli.scaffold.compose.containers import (
+    APP,
+    LACKING,
+    POSTGRES,
+    PROXY,
+    RABBITMQ,
+    REDIS,
+    Container,
+    Containers,
+)
+from tandem_cli.scaffold.compose.reading import UNSET
+from tandem_cli.scaffold.compose.services import Service
 
 URL = re.compile(
-    r"(?P<scheme>[a-z][\w+:-]*)://(?:(?P<login>.*)@)?(?P<host>[\w.-]+)(?::\d+)?(?P<path>/[^?]*)?(?:\?(?P<query>.*))?"
+    r"(?<![\w+:-])(?P<scheme>[a-z][\w+:-]*)://(?:(?P<login>[^\s/]*)@)?(?P<host>[\w.-]+)(?::(?P<port>[\w\0]*))?"
+    r"""(?P<path>/[^?\s,;"']*)?(?P<query>\?[^\s"']*)?"""
 )
 # As in `host=db user=app` and `Host=db;Username=app`.
 PAIR = re.compile(r"(?i)\b(host|server|port|dbname|database|user(?: ?id|name)?|password)(\s*=\s*)([^;\s]*)")
-OF_TLS = re.compile(r"(?i)ssl\w*=.*")
 # The ends of the names of variables.
 PARTS = {
-    "host": "HOST|HOSTNAME|SERVER|ADDR|ADDRESS",
+    "host": "HOST|SERVER",
     "port": "PORT",
-    "user": "USER|USERNAME|USER_NAME|USER ?ID",
-    "password": "PASSWORD|PASS|PASSWD|PWD",
-    "name": "NAME|DATABASE|DB",
+    "user": "USER|USER_?NAME|USER ?ID|LOGIN",
+    "password": "(PASSWORD|PASS|PASSWD|PWD|PW)(_FILE)?",
+    "name": "NAME|DATABASE|DB|(DB|DATABASE)_?NAME",
 }
-ABOUT = {POSTGRES: "DB|DATABASE|DATASOURCE|^PG|POSTGRES|SQL", REDIS: "REDIS|VALKEY"}
+# A word for such a server in the prefix of a variable.
+ABOUT = {
+    POSTGRES: r"(?!.*(REDIS|MONGO|INFLUX|MYSQL|MARIA))(.*_)?(DB|DATABASE|DATASOURCE|PG|POSTGRES\w*|P?SQL)(_.*)?",
+    REDIS: r".*(REDIS|VALKEY).*",
+}
 VALUES = {
     POSTGRES: {part: f"${{database:{part}}}" for part in PARTS},
     REDIS: {part: f"${{REDIS_{part.upper()}}}" for part in ("host", "port", "password")},
@@ -35,32 +52,23 @@ OF_PLATFORM = {POSTGRES: "DATABASE_URL", REDIS: "REDIS_URL", RABBITMQ: "BROKER_U
 PASSWORD_FILES = {POSTGRES: "/run/secrets/database_password", REDIS: "/run/secrets/redis_password"}
 # The usual port of Postgres is also the platform's.
 NEEDED = {POSTGRES: ("user", "password", "name"), REDIS: ("port", "password")}
+KIND = re.compile(r"(.*_)?(?<!POSTGRES_)(?<!DB_)(DB|DATABASE)=postgres(ql)?")  # as a choice, not as a name
+LISTENS = re.compile(r"(?i)LISTEN|BIND|INTERNAL|ASPNETCORE_URLS")
 
 
-def part_of(name: str) -> str:
-    """Return which part of an address a variable or a key is for; empty for none."""
-    return next((part for part, ends in PARTS.items() if re.search(rf"({ends})$", name.upper())), "")
+def settings(server: Container) -> dict[str, str]:
+    """Return the port, user, password and first database of a server, as its image takes them."""
 
+    def first(pattern: str) -> str:
+        values = (value for name, value in server.variables.items() if re.fullmatch(pattern, name))
+        return next(filter(None, values), "")
 
-@dataclass
-class Addresses:
-    """What one application points to.
-
-    `values`: its changed variables. `servers`: the containers that they name. `databases`: the former names, the
-    first one first. `open`: what the user has to decide.
-    """
-
-    values: dict[str, str] = field(default_factory=dict)
-    servers: dict[str, Container] = field(default_factory=dict)
-    databases: list[str] = field(default_factory=list)
-    open: list[str] = field(default_factory=list)
-
-    def database(self, former: str) -> str:
-        """Return the reference to the database that had this name."""
-        if former not in self.databases:
-            self.databases.append(former)
-        first = VALUES[POSTGRES]["name"]
-        return first if former == self.databases[0] else f"{first}_{other_name(former, self.databases[0])}"
+    if server.kind == REDIS:
+        option = re.findall(r"""requirepass[ =]["']?([^\s"']+)|$""", server.command)[0]
+        return {"port": "6379", "password": first("(REDIS|VALKEY)_PASSWORD(_FILE)?") or option}
+    user = first("POSTGRES(QL)?_USER(NAME)?") or "postgres"
+    name = first("POSTGRES(QL)?_(DB|DATABASE)") or ("postgres" if "bitnami" in server.image else user)
+    return {"port": "5432", "user": user, "password": first("POSTGRES(QL)?_PASSWORD(_FILE)?"), "name": name}
 
 
 def other_name(former: str, first: str) -> str:
@@ -68,84 +76,154 @@ def other_name(former: str, first: str) -> str:
     return label(former.removeprefix(first), "other").replace("-", "_")
 
 
-def _start(variable: str) -> str:
-    """Return what precedes the end of a variable with a host, such as `DB_` of `DB_HOST`."""
-    return re.sub(rf"({PARTS['host']})$", "", variable, flags=re.IGNORECASE)
+def _splits(variable: str) -> Iterator[tuple[str, str]]:
+    """Yield each way to read a name as a prefix and a part of an address, as `DB_` and `user` for DB_USER."""
+    for position in range(len(variable)):
+        for part, ends in PARTS.items():
+            if re.fullmatch(ends, variable[position:].upper()):
+                yield variable[:position].upper(), part
 
 
-def rewritten(
-    one: Container, containers: Mapping[str, Container], entries: Mapping[str, str], databases: list[str]
-) -> Addresses:
-    """Return the addresses of an application.
+@dataclass
+class Addresses:
+    """The variables of one application. `values`: by name, as the catalog writes them. `changed`: each with why."""
 
-    `entries`: the names in the catalog of those that serve HTTP. `databases`: known from others of the same service.
-    """
-    found = Addresses(databases=databases)
-    hosts = {name: other for other in containers.values() for name in other.hostnames}
-    # The first database is the one in the variable with the shortest name.
-    for name, value in sorted(one.variables.items(), key=lambda item: len(item[0])):
-        pairs = {part_of(key): text for key, _, text in PAIR.findall(value)}
-        url = URL.fullmatch(value)
-        if url and (server := hosts.get(url["host"])):
-            _url(name, url, server, entries, found)
-        elif (server := hosts.get(pairs.get("host", "").partition(":")[0])) and server.kind == POSTGRES:
-            _pairs(name, value, server, found)
-        elif (server := hosts.get(re.sub(r":\d+$", "", value))) and (part_of(name) == "host" or ":" in value):
-            _host(name, value, server, one, found)
-    _unnamed(one, containers, found)
-    for server in found.servers.values():
-        if server.kind in VALUES:
-            _siblings(one, server, found)
-    words = " ".join(word for key in ("entrypoint", "command") for word in one.keys.get(key) or ())
-    for name, server in hosts.items():
-        if re.search(
-            rf"(//|@|/tcp/|-h ?|--host[ =]){re.escape(name)}\b(?![.-])|(?<![\w./-]){re.escape(name)}:\d",
-            words,
-        ):
-            _unreachable("its command", server, found)
-    return found
+    one: Container
+    service: Service
+    services: Sequence[Service]
+    found: Containers
+    values: dict[str, str]
+    changed: dict[str, str] = field(default_factory=dict)
+    calls: list[str] = field(default_factory=list)
+
+    def rewrite(self) -> None:
+        """Rewrite all addresses of containers, and add the servers to the service."""
+        # The first database is the one in the variable with the shortest name.
+        for name in sorted(self.values, key=len):
+            self.set(name, URL.sub(partial(self._url, name), self.values[name]), "its new address")
+            for _, server, _ in links.in_variable(name, self.one.variables[name], self.found):
+                self.service.servers.append(server)
+                if server.kind in VALUES:
+                    self._address(name, server)
+                    self._complete(name, server)
+        for server in self.found.values():
+            own = self._belonging(server, None) if server.kind in VALUES else {}
+            has_login = any(part == "password" and self.values[name] for name, part in own.items())
+            if server.kind in (*OF_PLATFORM, LACKING) and (server in self.one.needs or has_login):
+                self._replace(server, own)
+                self._add_unnamed(server)
+
+    def set(self, name: str, value: str, why: str) -> None:
+        """Give a variable a new value."""
+        if value != self.values.get(name):
+            self.values[name], self.changed[name] = value, why
+
+    def _add_unnamed(self, server: Container) -> None:
+        if server not in self.service.servers:
+            self.service.servers.append(server)
+            self.one.todo(f"it uses {server.name}, but no variable names that: {instead(server)}")
+
+    def _database(self, server: Container, former: str) -> str:
+        """Return the reference to the database that had this name."""
+        databases, own = self.service.databases, VALUES[POSTGRES]["name"]
+        key = server, former if UNSET.sub("", former) else settings(server)["name"]
+        databases += [key] if key not in databases else []
+        return own if key == databases[0] else f"{own}_{other_name(key[1], databases[0][1])}"
+
+    def _url(self, name: str, url: re.Match[str]) -> str:
+        """Return a URL as it is on the platform."""
+        server, path, query = links.named(url["host"], self.found), url["path"] or "", url["query"] or ""
+        port, kind = links.port_number(url["port"] or 80), server and server.kind
+        if server and kind == POSTGRES:
+            has_login = url["login"] or "jdbc" not in url["scheme"]
+            address = ("{user}:{password}@" * bool(has_login) + "{host}:{port}").format_map(VALUES[POSTGRES])
+            query = "&".join(filter(None, map(_option, query[1:].split("&"))))
+            return f"{url['scheme']}://{address}/{self._database(server, unquote(path[1:]))}{query and '?'}{query}"
+        if kind == REDIS:
+            # The program's own REDIS_URL hides that of the platform.
+            is_hidden = name != "REDIS_URL" and "REDIS_URL" in self.values
+            start = "redis://:${REDIS_PASSWORD}@${REDIS_HOST}:${REDIS_PORT}" if is_hidden else "${REDIS_URL}"
+            return "".join((*url["scheme"].rpartition("+")[:2], start, path, query))
+        if kind == RABBITMQ and url["scheme"].endswith("amqp"):
+            self.one.todo(f"{name} now lists all nodes of RabbitMQ, with TLS: it needs the CA in BROKER_CA")
+            return "${BROKER_URL}"
+        web = url["scheme"] == "http" and not url["login"] and self._web(name, url["host"], server, port)
+        return f"{web}{path}{query}" if web else url[0]
+
+    def _web(self, name: str, host: str, server: Container | None, port: int | None) -> str:
+        """Return the address of the service that served HTTP at a host and port; empty if none did."""
+        for other in self.services:
+            first, served = other.members[0], other.port and other.port[0]
+            published = {it.published for it in first.items("ports").values() if it.target == served}
+            if host in ("localhost", "127.0.0.1") and str(port) in published and not LISTENS.search(name):
+                return other.url
+            if server is first is self.one:
+                return f"http://localhost:{port}"
+            if server is first and port == served:
+                self.calls.append(other.name)
+                return f"${{{url_name(other.name)}}}"
+        return ""
+
+    def _address(self, name: str, server: Container) -> None:
+        """Rewrite an address that is no URL."""
+        value, parts = self.values[name], VALUES[server.kind]
+
+        def replaced(pair: re.Match[str]) -> str:
+            part = next(_splits(pair[1]))[1]
+            return pair[1] + pair[2] + (self._database(server, pair[3]) if part == "name" else parts[part])
+
+        if links.named(value.partition(":")[0], self.found) and re.fullmatch(r"[\w.-]+(:\d+)?", value):
+            self.set(name, parts["host"] + (f":{parts['port']}" if ":" in value else ""), f"was {value}")
+        elif server.kind == POSTGRES and name not in self.changed:
+            self.set(name, PAIR.sub(replaced, value), "its new address")
+
+    def _belonging(self, server: Container, prefix: str | None) -> dict[str, str]:
+        """Return the variables with the other parts of a server's address, each with its part.
+
+        A variable needs two of three proofs: the prefix of the server's address, a word for such a server in its
+        name, and the value that the server has. One that has the prefix of another address belongs to that.
+        """
+        own, found = settings(server), dict[str, str]()
+        given = [name for name, value in self.one.variables.items() if UNSET.sub("", value)]
+        foreign = {links.OF_ADDRESS.sub("", it).upper() for it in given if links.OF_ADDRESS.search(it)} - {""}
+        for name, value in self.one.variables.items():
+            splits = {start: part for start, part in _splits(name) if part in own}
+            if (prefix in splits or not foreign & splits.keys()) and not KIND.fullmatch(f"{name}={value}"):
+                for start, part in splits.items():
+                    proofs = (start == prefix, re.fullmatch(ABOUT[server.kind], start), value == own[part])
+                    found |= {name: part} if sum(map(bool, proofs)) >= 2 else {}
+        return found
+
+    def _replace(self, server: Container, variables: dict[str, str]) -> None:
+        for name, part in variables.items():
+            new = PASSWORD_FILES[server.kind] if name.endswith("_FILE") else VALUES[server.kind][part]
+            new = self._database(server, self.one.variables[name]) if part == "name" else new
+            self.set(name, new, f"of {server.name}")
+
+    def _complete(self, name: str, server: Container) -> None:
+        """Rewrite the other parts of the address in a variable. Guess names for those that were defaults."""
+        start, new = links.OF_ADDRESS.sub("", name), VALUES[server.kind]
+        self._replace(server, own := self._belonging(server, start.upper()))
+        known = {*own.values(), *(part for part, text in new.items() if text in self.values[name])}
+        lacking = [part for part in NEEDED[server.kind] if part not in known]
+        has_url = server.kind == POSTGRES and "@" in self.one.variables.get("DATABASE_URL", "")
+        if lacking and name in self.changed and "${REDIS_URL}" not in self.values[name] and not has_url:
+            names = {start + (part if name[-1].islower() else part.upper()): new[part] for part in lacking}
+            guessed = [it for it in names if start != name and it not in self.one.variables]
+            for variable in guessed:
+                self.set(variable, names[variable], "a guess")
+            how = f"check that it reads {', '.join(guessed)}" if guessed else "add its variables for them"
+            self.one.todo(f"its default {', '.join(lacking)} for {server.kind} can't stay: {how}")
 
 
-def _unnamed(one: Container, containers: Mapping[str, Container], found: Addresses) -> None:
-    """Add the servers whose names are defaults in an application's own files."""
-    of_postgres = any(name.startswith("POSTGRES_") for name in one.variables)
-    for server in containers.values():
-        is_used = server.name in one.needs or (of_postgres and server.kind == POSTGRES)
-        if is_used and server.name not in found.servers and server.kind in (*OF_PLATFORM, LACKING):
-            found.servers[server.name] = server
-            if server.kind in OF_PLATFORM:
-                found.open.append(
-                    f"no variable names {server.name}: let the program read {OF_PLATFORM[server.kind]}"
-                )
-            if of_postgres and server.kind == POSTGRES and "POSTGRES_HOST" not in one.variables:
-                found.values["POSTGRES_HOST"] = VALUES[POSTGRES]["host"]
-                found.open[-1] += " or POSTGRES_HOST"
-
-
-def _url(
-    name: str, url: re.Match[str], server: Container, entries: Mapping[str, str], found: Addresses
-) -> None:
-    found.servers[server.name], path = server, url["path"] or ""
-    query = f"?{url['query']}" if url["query"] else ""
-    if server.kind == POSTGRES:
-        part = VALUES[POSTGRES]
-        login = "" if url["scheme"].startswith("jdbc") else f"{part['user']}:{part['password']}@"
-        options = [_option(text) for text in (url["query"] or "").split("&") if text]
-        query = f"?{'&'.join(filter(None, options))}" if any(options) else ""
-        database = found.database(unquote(path[1:]) or first_database(server))
-        found.values[name] = f"{url['scheme']}://{login}{part['host']}:{part['port']}/{database}{query}"
-    elif server.kind == REDIS:
-        found.values[name] = f"${{REDIS_URL}}{path}{query}"
-    elif server.kind == RABBITMQ and url["scheme"].endswith("amqp"):
-        found.values[name] = "${BROKER_URL}"
-        found.open.append(
-            f"{name} now lists all nodes of RabbitMQ as Celery reads them, with TLS: it needs the CA in BROKER_CA"
-        )
-    elif server.kind == APP and server.name in entries and url["scheme"] == "http" and not url["login"]:
-        variable = url_name(entries[server.name])
-        found.values[name] = f"${{{variable}}}{path}{query}"
-    else:
-        _unreachable(name, server, found)
+def instead(server: Container) -> str:
+    """Return what to do about an address of a container that serves no HTTP here."""
+    if server.kind in OF_PLATFORM:
+        parts = "".join(f", {value}" for value in VALUES.get(server.kind, {}).values())
+        return f"give the program its new address, which is in ${{{OF_PLATFORM[server.kind]}}}{parts}"
+    if server.kind in (APP, PROXY):
+        return "it has no address here. Use a public name, or give it a port and add it to `calls`"
+    return f"it is not deployed. Run {server.program} elsewhere, write that address, and add it to `connects`"
 
 
 def _option(text: str) -> str:
@@ -155,84 +233,4 @@ def _option(text: str) -> str:
         return f"{key}={VALUES[POSTGRES][key]}"
     if key == "sslmode":
         return "sslmode=disable"
-    return "" if OF_TLS.fullmatch(text) and "false" not in text else text
-
-
-def _pairs(name: str, value: str, server: Container, found: Addresses) -> None:
-    def replaced(pair: re.Match[str]) -> str:
-        part = part_of(pair[1])
-        return pair[1] + pair[2] + (found.database(pair[3]) if part == "name" else VALUES[POSTGRES][part])
-
-    found.servers[server.name], found.values[name] = server, PAIR.sub(replaced, value)
-
-
-def _host(name: str, value: str, server: Container, one: Container, found: Addresses) -> None:
-    found.servers[server.name] = server
-    if server.kind not in VALUES:
-        if server is not one:
-            _unreachable(name, server, found)
-        return
-    parts = VALUES[server.kind]
-    found.values[name] = parts["host"] + (f":{parts['port']}" if ":" in value else "")
-    start = _start(name)
-    known = {
-        part_of(other.removesuffix("_FILE"))
-        for other in one.variables
-        if _is_about(other, start, server.kind)
-    }
-    lacking = [
-        part for part in NEEDED[server.kind] if part not in known and not (part == "port" and ":" in value)
-    ]
-    guessed = {f"{start}{part.upper()}": parts[part] for part in lacking} if start != name else {}
-    found.values |= guessed
-    if lacking:
-        how = f"check that it reads {', '.join(guessed)}" if guessed else "add its variables for them"
-        found.open.append(
-            f"the program's defaults for {server.kind} do not fit ({', '.join(lacking)}): {how}"
-        )
-
-
-def _is_about(name: str, start: str, kind: str) -> bool:
-    """Return whether a variable belongs to a server, whose host is in a variable with this `start`."""
-    is_own = re.search(ABOUT[kind], name.upper()) or (start and name.startswith(start))
-    return bool(is_own) and not (
-        kind == POSTGRES and re.search(f"{ABOUT[REDIS]}|MONGO|INFLUX|MYSQL", name.upper())
-    )
-
-
-def _siblings(one: Container, server: Container, found: Addresses) -> None:
-    """Rewrite the variables with other parts of a server's address than its host."""
-    host = VALUES[server.kind]["host"]
-    starts = [
-        _start(name) for name, text in found.values.items() if part_of(name) == "host" and host in text
-    ] or [""]
-    for name, value in one.variables.items():
-        part = part_of(name.removesuffix("_FILE"))
-        if name in found.values or part not in VALUES[server.kind] or part == "host":
-            continue
-        if not any(_is_about(name, start, server.kind) for start in starts):
-            continue
-        if name.endswith("_FILE"):
-            found.values |= {name: PASSWORD_FILES[server.kind]} if part == "password" else {}
-        elif part == "name" and server.kind == POSTGRES:
-            # Not such as DB_TYPE, or DB=postgres.
-            is_name = value in (first_database(server), *found.databases) or name.upper().endswith("NAME")
-            found.values |= (
-                {name: found.database(value or first_database(server))} if is_name and name != "DB" else {}
-            )
-        else:
-            found.values[name] = VALUES[server.kind][part]
-
-
-def _unreachable(name: str, server: Container, found: Addresses) -> None:
-    found.open.append(f"{name} still names the container {server.name}, which has no such address here")
-
-
-def first_database(server: Container) -> str:
-    """Return the database that the image of Postgres creates."""
-    return server.variables.get("POSTGRES_DB") or superuser(server)
-
-
-def superuser(server: Container) -> str:
-    """Return the role that the image of Postgres creates."""
-    return server.variables.get("POSTGRES_USER") or "postgres"
+    return "" if key.lower().startswith("ssl") and "false" not in text else text

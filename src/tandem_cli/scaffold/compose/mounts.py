@@ -1,4 +1,4 @@
-"""Translate the volumes, `tmpfs`, configs and secrets of a container."""
+"""Translate the volumes, `tmpfs` and configs of a container."""
 
 from __future__ import annotations
 
@@ -14,78 +14,82 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.imag
 from tandem_cli.scaffold import images
 from tandem_cli.scaffold.application import source_files
 from tandem_cli.scaffold.compose.containers import Container
-from tandem_cli.scaffold.compose.reading import Project
-from tandem_cli.scaffold.compose.syntax import Mount
+from tandem_cli.scaffold.compose.secrets import IN_VALUE
+from tandem_cli.scaffold.compose.syntax import ITEM, Mount
+from tandem_cli.scaffold.signs import Entry
 
 MOST_FILES = 30  # of a folder that becomes `files`
 PLAIN_PATH = re.compile(r"(/(?!\.\.?(/|$))[\w.@+-]+)+")
-OF_SYSTEM = ("/dev", "/etc/localtime", "/etc/timezone", "/proc", "/run", "/sys", "/var/run")
+OF_SYSTEM = re.compile(r"/$|/(dev|lib/modules|proc|run|sys|var/(lib/docker|log|run))(/|$)")
+TIME_ZONE = ("/etc/localtime", "/etc/timezone")
+SOURCES = {
+    "volumes": "its volumes, as folders of each host",
+    "writable": "in memory, and emptied at each start",
+    "files": "its mounted files: read-only, and all services of a host can read them",
+}
+DATA = re.compile(r"\.(db|sqlite3?)$")
 PRIVATE = re.compile(r"\.(env|key|p12|pem|pfx)$|(^|/)id_[a-z0-9]+$")
 
 
 @dataclass
-class Folders:
-    """The folders on the hosts for the volumes of a service and its parts."""
+class Storage:
+    """The volumes and files of a service and its parts.
+
+    `sources`: what each folder of the hosts was. `copies`: where `docker compose cp` finds the data of those that are
+    written. `texts`: the files that the Compose file itself has, by their paths in the platform's folder.
+    """
 
     service: str
     sources: dict[str, Path | str] = field(default_factory=dict)
+    copies: dict[str, str] = field(default_factory=dict)
+    texts: dict[str, str] = field(default_factory=dict)
 
-    def of(self, source: Path | str) -> str:
-        """Return the folder for a named volume, a path of the old host, or the target of an anonymous volume."""
+    def volume(self, one: Container, target: str, mount: Mount) -> str:
+        """Return the item of `volumes` for a named volume, a folder of the old host, or an anonymous volume."""
+        source = mount.source or target
         folder = images.volume_folder(self.service, Path(source).name.removeprefix(self.service))
         while self.sources.setdefault(folder, source) != source:
             folder += "-2"
-        return folder
+        if not mount.is_read_only:
+            self.copies.setdefault(folder, f"{one.name}:{target}/.")
+        return f"{folder}:{target}:{'ro' if mount.is_read_only else 'rw,backup'}"
 
 
-@dataclass
-class Mounts:
-    """Keys of a catalog entry; `files` has paths of the controller. `data`: the folders of hosts by their targets."""
-
-    folders: Folders
-    writable: list[str]
-    volumes: list[str] = field(default_factory=list)
-    files: dict[str, Path] = field(default_factory=dict)
-    data: dict[str, str] = field(default_factory=dict)
-
-    def keep(self, source: Path | str, target: str, is_read_only: bool = False) -> None:
-        """Add a volume whose data has to be moved."""
-        self.data[target] = self.folders.of(source)
-        self.volumes.append(f"{self.data[target]}:{target}:{'ro' if is_read_only else 'rw,backup'}")
-
-
-def mounts(one: Container, folders: Folders, project: Project) -> Mounts:
-    """Take the keys for files from a container."""
-    context = Path(one.build["context"]) if one.build else None
-    found = Mounts(folders, images.writable(one.stage, context) if context else [])
-    given = {text.partition(":")[0]: Mount("", is_in_memory=True) for text in one.keys.pop("tmpfs", ())}
-    given |= one.keys.pop("volumes", {})
-    code = [target for target, mount in given.items() if context and _is_code(mount, context)]
+def translate(one: Container, storage: Storage, entry: Entry, folder: Path) -> None:
+    """Set `volumes`, `writable` and `files`. `folder`: where the paths of the catalog start."""
+    writable = images.writable(one.stage, one.context) if one.context else []
+    volumes, files = list[str](), dict[str, str]()
+    given = _taken(one)
+    code = [target for target, mount in given.items() if one.context and _is_code(mount, one.context)]
     for target, mount in given.items():
-        if not mount.source and target in ALWAYS_WRITABLE:
+        if _is_left_out(one, target, mount, code):
             continue
-        if reason := _obstacle(target, mount, code):
-            project.note(one.name, f"volume {target}: left out, because {reason}")
-        elif mount.is_in_memory:
-            found.writable.append(target)
-        elif isinstance(mount.source, str):
-            found.keep(mount.source or target, target, mount.is_read_only)
+        if mount.is_in_memory:
+            writable.append(target)
+        elif mount.content is not None:
+            files[target] = f"files/{storage.service}{target}"
+            storage.texts[files[target]] = mount.content
+        elif isinstance(mount.source, Path) and (added := _files(one, target, mount)) is not None:
+            files |= {path: os.path.relpath(file, folder) for path, file in added.items()}
         else:
-            _bind(one, target, mount, found, project)
-    targets = [text.split(":")[1] for text in found.volumes]
+            volumes.append(storage.volume(one, target, mount))
+    targets = [text.split(":")[1] for text in volumes]
     for target in images.stored(one.stage):
-        if not any(PurePosixPath(target).is_relative_to(other) for other in (*targets, *found.writable)):
-            found.keep(target, target)
-    found.writable = [folder for folder in dict.fromkeys(found.writable) if folder not in targets]
-    for target, name in one.keys.pop("configs", {}).items():
-        if file := project.configs.get(name, {}).get("file"):
-            _bind(one, f"/{target.lstrip('/')}", Mount(file, is_read_only=True), found, project)
-        else:
-            project.note(
-                one.name,
-                f"config {name}: left out, because it is in no file. Write one, and add it to `files`",
-            )
-    return found
+        if not any(PurePosixPath(target).is_relative_to(other) for other in (*targets, *writable)):
+            volumes.append(storage.volume(one, target, Mount("")))
+    writable = [path for path in dict.fromkeys(writable) if path not in targets]
+    for key, value in {"volumes": volumes, "writable": writable, "files": files}.items():
+        if value:
+            entry.set(key, value, SOURCES[key])
+
+
+def _taken(one: Container) -> dict[str, Mount]:
+    """Use the signs of all mounts, and return these by target."""
+    for key in ("volumes", "configs"):
+        for target in one.names(key):
+            one.take(key, target, ITEM)
+    in_memory = [text.partition(":")[0] for text in one.names("tmpfs") if one.take("tmpfs", text) is None]
+    return dict.fromkeys(in_memory, Mount("", is_in_memory=True)) | one.mounts
 
 
 def _is_code(mount: Mount, context: Path) -> bool:
@@ -97,40 +101,39 @@ def _is_code(mount: Mount, context: Path) -> bool:
     return context.is_relative_to(source) or is_inside
 
 
-def _obstacle(target: str, mount: Mount, code: list[str]) -> str:
-    if target in code:
-        return "it has the source code, which is in the image"
-    if not mount.source and any(PurePosixPath(target).is_relative_to(other) for other in code):
-        return "the image has this folder, and no mount hides it"
-    if isinstance(mount.source, Path) and any(mount.source.is_relative_to(folder) for folder in OF_SYSTEM):
-        return f"a service gets no {mount.source} of its host"
-    if not PLAIN_PATH.fullmatch(target) or is_mounted(target):
-        return "the catalog has no such target"
-    return ""
+def _is_left_out(one: Container, target: str, mount: Mount, code: list[str]) -> bool:
+    """Return whether the catalog can't have a mount or does not need it, and say why. `code`: the targets with that."""
+    start, text = f"the volume {target} is left out:", mount.content or ""
+    is_in_code = any(map(PurePosixPath(target).is_relative_to, code))
+    if target in TIME_ZONE or (not mount.source and (target in ALWAYS_WRITABLE or is_in_code)):
+        one.note(f"{start} the image has this, /tmp and /run are writable, and TZ sets the time zone")
+    elif target in code:
+        one.todo(f"{start} the image has this source code. If the program keeps data there, add a volume")
+    elif isinstance(mount.source, Path) and OF_SYSTEM.match(str(mount.source)):
+        one.todo(f"{start} a service gets no {mount.source} of its host. Check that it works without that")
+    elif not PLAIN_PATH.fullmatch(target) or is_mounted(target) or target == "/run":
+        one.todo(f"{start} the catalog has no such target. Choose another one")
+    elif IN_VALUE.search(text) or one.project.has_generated(text):
+        one.todo(f"{start} its text has a password. Write a file without it, and add that to `files`")
+    else:
+        return False
+    return True
 
 
-def _bind(one: Container, target: str, mount: Mount, found: Mounts, project: Project) -> None:
-    """Add a path of the host: files of the project to the release, and a folder with data as a volume."""
+def _files(one: Container, target: str, mount: Mount) -> dict[str, Path] | None:
+    """Return the files of the project that a path of the host has, by target; None if it is a folder with data."""
     source = Path(os.path.normpath(mount.source))
-    is_file = source.is_file() or (not source.exists() and bool(source.suffix))
-    if not is_file and not mount.is_read_only:
-        found.keep(source, target)
-        return
+    is_file = source.is_file() or (not source.exists() and Path(target).suffix not in ("", ".d"))
+    if not is_file and not (mount.is_read_only and source.exists()):
+        return None
     files = [source] if is_file else sorted(islice(filter(Path.is_file, source.rglob("*")), MOST_FILES + 1))
     added = {str(PurePosixPath(target, file.relative_to(source))): file for file in files}
     if not source.exists():
-        project.note(one.name, f"volume {target}: left out, because {source} does not exist")
+        one.todo(f"{source} does not exist: create it, and add it to `files` as {target}")
     elif any(PRIVATE.search(str(file)) for file in files):
-        project.note(
-            one.name,
-            f"volume {target}: left out, because all services of a host could read {source}. Use `secrets`",
-        )
-    elif len(files) > MOST_FILES or not all(map(PLAIN_PATH.fullmatch, added)):
-        found.keep(source, target, is_read_only=True)
+        one.todo(f"{target} is left out, because all services of a host could read {source}: use `secrets`")
+    elif DATA.search(target) and not mount.is_read_only:
+        one.todo(f"{target} is left out, because a volume is a folder: move this file with data into one")
     else:
-        found.files |= added
-        if not mount.is_read_only:
-            project.note(
-                one.name,
-                f"volume {target}: now a read-only file of the release, which all services of a host can read",
-            )
+        return added if 0 < len(files) <= MOST_FILES and all(map(PLAIN_PATH.fullmatch, added)) else None
+    return {}

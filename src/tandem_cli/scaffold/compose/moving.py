@@ -9,9 +9,10 @@ import shlex
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
-from tandem_cli.scaffold.compose.addresses import other_name, superuser
+from tandem_cli.scaffold.compose.addresses import settings
 from tandem_cli.scaffold.compose.containers import POSTGRES, REDIS, Container
-from tandem_cli.scaffold.compose.entries import Service
+from tandem_cli.scaffold.compose.reading import UNSET
+from tandem_cli.scaffold.compose.services import Service
 
 # Text of the Compose file reaches it only as quoted arguments, never in comments or messages.
 SCRIPT = r"""#!/bin/sh
@@ -100,6 +101,8 @@ import_redis() {
   rm "$file"
 }
 """
+# Bitnami's Postgres asks also local clients for the password.
+LOGGED_IN = r"""sh -c "PGPASSWORD=\${POSTGRESQL_PASSWORD:-\$POSTGRES_PASSWORD} \"\$@\"" sh """
 PARTIAL = '"$copies/partial"'
 
 
@@ -108,32 +111,22 @@ def script(services: Sequence[Service], files: Sequence[Path], profiles: Sequenc
 
     `files`, `profiles`: of the Compose project.
     """
-    volumes = [(service.name, *volume) for service in services for volume in _volumes(service).items()]
+    volumes = [(service.name, *volume) for service in services for volume in service.storage.copies.items()]
     copies = [line for service in services for line in _dumps(service)]
     for _, place, source in volumes:
-        copies += [
-            f"docker compose cp {shlex.quote(source)} - >{PARTIAL}",
-            f"tar -tf {PARTIAL} >/dev/null",
-            f"keep {Path(place).name}.tar",
-        ]
+        copies += [f"docker compose cp {shlex.quote(source)} - >{PARTIAL}", f"tar -tf {PARTIAL} >/dev/null"]
+        copies += [f"keep {Path(place).name}.tar"]
     if not copies:
         return ""
     # The files must be on the hosts before the program starts, and creates its own.
-    copies += [
-        f'tandem volume import {name}:{place} "$copies/{Path(place).name}.tar"' for name, place, _ in volumes
-    ]
-    variables = {
-        "FILE": ":".join(os.path.relpath(one, file.parent) for one in files),
-        "PROFILES": ",".join(profiles),
-    }
-    servers = {
-        one.name for service in services for kind in (POSTGRES, REDIS) if (one := service.server(kind))
-    }
+    for name, place, _ in volumes:
+        copies += [f'tandem volume import {name}:{place} "$copies/{Path(place).name}.tar"']
+    paths = ":".join(os.path.relpath(one, file.parent) for one in files)
+    variables = {"COMPOSE_FILE": paths, "COMPOSE_PROFILES": ",".join(profiles)}
+    servers = {it.name for one in services for it in (one.server(POSTGRES), one.server(REDIS)) if it}
     imports = [f"import_redis {service.name}\n" for service in services if service.server(REDIS)]
     return SCRIPT.format(
-        variables=" ".join(
-            f"COMPOSE_{key}={shlex.quote(value)}" for key, value in variables.items() if value
-        ),
+        variables=" ".join(f"{key}={shlex.quote(value)}" for key, value in variables.items() if value),
         name=f"{services[0].name}-{hashlib.sha256(bytes(file.resolve())).hexdigest()[:12]}",
         applications=shlex.join(one.name for service in services for one in service.members),
         servers=_indented(f"runs {shlex.quote(name)} || not_running" for name in sorted(servers)),
@@ -144,60 +137,37 @@ def script(services: Sequence[Service], files: Sequence[Path], profiles: Sequenc
     )
 
 
-def not_moved(service: Service) -> Iterator[str]:
-    """Yield a sentence for each piece of data that the script does not move."""
-    for former in service.databases[1:]:
-        yield f"its further database {other_name(former, service.databases[0])} starts empty"
-    for volume in sorted({text for entry in service.entries.values() for text in entry.get("volumes", ())}):
-        place, target, _ = volume.split(":")
-        if place not in _volumes(service):
-            yield f"the read-only volume {target} starts empty. Copy its files to {place} on the hosts"
-
-
 def _indented(lines: Iterable[str]) -> str:
     return "".join(f"  {line}\n" for line in lines)
 
 
 def _deploy(services: Sequence[Service]) -> str:
-    init = {
-        one.name: {"database": {"init": [f"$copies/{one.name}-$began.dump"]}}
-        for one in services
-        if one.server(POSTGRES)
-    }
+    names = [one.name for one in services if one.databases]
+    init = {name: {"database": {"init": [f"$copies/{name}-$began.dump"]}} for name in names}
     return "tandem deploy" + (f" -e {json.dumps(json.dumps({'services_override': init}))}" if init else "")
 
 
 def _dumps(service: Service) -> Iterator[str]:
-    if postgres := service.server(POSTGRES):
+    for postgres, database in service.databases[:1]:
         inside = f"docker compose exec -T {shlex.quote(postgres.name)}"
-        login = shlex.join([f"--username={superuser(postgres)}", f"--dbname={service.databases[0]}"])
-        yield f"{inside} pg_dump {login} --format=custom >{PARTIAL}"
+        user = UNSET.sub("", settings(postgres)["user"]) or "postgres"
+        login = shlex.join([f"--username={user}", f"--dbname={UNSET.sub('', database) or user}"])
+        yield f"{inside} {LOGGED_IN * ('bitnami' in postgres.image)}pg_dump {login} --format=custom >{PARTIAL}"
         # A connection that breaks need not give an error.
         yield f"{inside} pg_restore --file=/dev/null <{PARTIAL}"
         yield f'keep "{service.name}-$began.dump"'
     if redis := service.server(REDIS):
         yield _save(redis)
-        yield f"docker compose cp {shlex.quote(f'{redis.name}:/data/dump.rdb')} {PARTIAL}"
+        folder = f"/bitnami/{redis.program}/data" if "bitnami" in redis.image else "/data"
+        yield f"docker compose cp {shlex.quote(f'{redis.name}:{folder}/dump.rdb')} {PARTIAL}"
         yield f"keep {service.name}.rdb"
 
 
 def _save(redis: Container) -> str:
     """Without `-e`, which Redis has since 6.2, the client succeeds after an error. `--askpass` needs the terminal."""
     client = shlex.join([redis.name, "valkey-cli" if redis.program == "valkey" else "redis-cli"])
-    if "requirepass" in " ".join(redis.keys.get("command") or ()):
+    if "requirepass" in redis.command or ("bitnami" in redis.image and settings(redis)["password"]):
         return f"docker compose exec {client} --askpass -e save"
     return (
         f'said=$(docker compose exec -T {client} save); [ "$said" = OK ] || fail "Redis did not save: $said"'
     )
-
-
-def _volumes(service: Service) -> dict[str, str]:
-    """Return where `docker compose cp` finds each volume that an entry writes, by its folder on the hosts."""
-    given = (text.split(":") for entry in service.entries.values() for text in entry.get("volumes", ()))
-    writable = {place for place, _, mode in given if mode != "ro"}
-    found: dict[str, str] = {}
-    for name, mounts in service.mounts.items():
-        for target, place in mounts.data.items():
-            if place in writable:
-                found.setdefault(place, f"{name}:{target}/.")
-    return found

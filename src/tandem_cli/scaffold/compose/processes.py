@@ -7,147 +7,121 @@ import re
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.celery_commands import (
-    celery_scheduler,
-)
-from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.compose_keys import FIXES
+from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog import celery_commands
 
-from tandem_cli.scaffold.compose.containers import Container
-from tandem_cli.scaffold.compose.reading import Project
-from tandem_cli.scaffold.compose.secrets import IN_VALUE, is_secret
-from tandem_cli.scaffold.compose.syntax import expect
+from tandem_cli.scaffold.compose.containers import SITE, Container, Containers, with_shell
+from tandem_cli.scaffold.compose.secrets import is_secret
+from tandem_cli.scaffold.compose.syntax import ITEM
+from tandem_cli.scaffold.signs import Entry
 
-SIZE = re.compile(r"(?i)(\d+(?:\.\d+)?) ?([kmg]?)i?b?")
+SIZE = re.compile(r"(?i)(\d{1,15}(?:\.\d+)?) ?([kmg]?)i?b?")
 UNITS = {"": 1, "k": 1024, "m": 1024**2, "g": 1024**3}
-NUMBER = re.compile(r"[1-9]\d{0,5}")
-HEALTH = re.compile(r"(?:localhost|127\.0\.0\.1|0\.0\.0\.0)(?::(\d+))?(/[\w./~-]*)?(?![\w./~?=&%$-])")
-SCHEDULER = re.compile(r"beat|cron|scheduler|clock")
-REASONS = {
-    "networks": "services reach what `calls`, `database`, `redis` and `connects` name",
-    "user": "a service runs as a user of its own, for which all names of the image stand",
-    "working_dir": "commands start in the image's WORKDIR",
-    "labels": "the platform has no labels; of those for Traefik it reads rules and ports",
+HEALTH = re.compile(
+    r"(?:localhost|127\.0\.0\.1|0\.0\.0\.0)(?::(\d{1,5}))?((?:/[\w.~-]+)*/?)(?![\w./~?=&%$:-])"
+)
+FOLLOWS = re.compile(r"curl.* (-[a-zA-Z]*L|--location)")
+SCHEDULER = re.compile(r"(^|[-_]|celery)(beat|cron|scheduler|clock)")
+# By the name of an image, or the text of its Dockerfile (docs/how-to/images.md).
+CAN_NOT_RUN = {
+    r"linuxserver/|gitea:(?!.*rootless)|forgejo:(?!.*rootless)|paperless-ngx|s6-overlay": "use a rootless image",
+    r"^(?!.*(nginx|apache|caddy)).*fpm": "php-fpm speaks no HTTP. Add NGINX to the image, or use FrankenPHP",
 }
 
 
-def source(one: Container, folder: Path, project: Project) -> dict[str, Any]:
-    """Return `image` and `build`. `folder`: where the paths of the catalog start."""
-    if not one.build:
+def source(one: Container, found: Containers, folder: Path) -> dict[str, Any]:
+    """Return `image` and `build`, or the `app` of a static site. `folder`: where the paths of the catalog start."""
+    if one.pages and one.kind == SITE:
+        return {"app": os.path.relpath(one.pages, folder), "static": True}
+    if not one.context:
         return {"image": one.image if ":" in one.image.rpartition("/")[2] else f"{one.image}:latest"}
-    given = dict(one.build)
-    context = os.path.relpath(given.pop("context"), folder)
-    build: dict[str, Any] = {key: given.pop(key, "") for key in ("dockerfile", "target")}
+    one = next(it for it in (one, *found.values()) if it.stage is one.stage and it.get("build") is not None)
+    build: dict[str, Any] = {key: one.take("build", key, default="") for key in ("dockerfile", "target")}
     if os.path.normpath(build["dockerfile"]) == "Dockerfile":
         del build["dockerfile"]
-    arguments = given.pop("args")
-    build["args"] = {name: value for name, value in arguments.items() if not is_secret(name, value)}
-    for name in arguments.keys() - build["args"].keys():
-        project.note(
-            one.name, f"build.args.{name}: left out, because the image would show it. Use build.secrets"
-        )
-    build["secrets"] = {}
-    for target, name in given.pop("secrets", {}).items():
-        found = project.secrets.get(name, {})
-        if "file" in found:
-            build["secrets"][target] = {"file": os.path.relpath(found["file"], folder)}
+    given = {name: one.take("build", "args", name) for name in one.names("build", "args")}
+    build |= {"args": one.take("build", "args") or {}, "secrets": {}}
+    for name, value in with_shell(given, one.project).items():
+        if is_secret(name, value) or one.project.has_generated(value):
+            one.todo(f"build.args.{name} is left out, because the image would show it: use build.secrets")
         else:
-            build["secrets"][target] = {"environment": str(found.get("environment", name))}
-    for key in given:
-        project.note(one.name, f"build.{key}: left out, because builds have no such option")
+            build["args"][name] = value
+    for target in one.names("build", "secrets"):
+        name = one.take("build", "secrets", target, ITEM)
+        file, variable = (one.project.signs.take("secrets", name, key) for key in ("file", "environment"))
+        place = {"file": os.path.relpath(file, folder)} if file else {"environment": str(variable or name)}
+        build["secrets"][target] = place
+    context = os.path.relpath(one.context or "", folder)
     build = {key: value for key, value in build.items() if value}
-    return {"image": context if context.startswith(".") else f"./{context}", "build": build}
+    image = context if context.startswith(".") else f"./{context}"
+    return {"image": image, "build": build} if build else {"image": image}
 
 
-def running(one: Container, port: int | None, project: Project) -> dict[str, Any]:
-    """Take the keys about the processes of a container. `port`: on which it serves."""
-    keys = {key: words for key in ("entrypoint", "command") if (words := one.keys.pop(key, None)) is not None}
-    if any(IN_VALUE.search(word) for words in keys.values() for word in words):
-        project.note(
-            one.name,
-            "command: it seems to have a password, which the catalog now shows. Move it to a variable",
-        )
-    deploy = dict(one.keys.pop("deploy", {}))
-    count = one.keys.pop("scale", None) or expect(
-        deploy.pop("replicas", "1"), str, f"{one.name}.deploy.replicas"
-    )
-    restart = one.keys.pop("restart", "")
-    is_scheduler = SCHEDULER.search(one.name) or celery_scheduler(keys.get("command", ()))
+def translate(one: Container, port: int | None, entry: Entry) -> None:
+    """Set the keys about the processes of a container, except its command. `port`: on which it serves."""
+    count = str(one.take("scale") or one.take("deploy", "replicas", default="1"))
+    restart = one.take("restart", default="")
+    is_scheduler = SCHEDULER.search(one.name) or celery_commands.celery_scheduler(one.get("command") or ())
     if is_scheduler and port is None:
-        keys["run_on"] = "one_host"
-        project.note(one.name, "it seems to be a scheduler, so only one host runs it")
+        entry.set("run_on", "one_host", "it seems to be a scheduler")
     else:
-        keys |= {"instances": int(count)} if NUMBER.fullmatch(count) and count != "1" else {}
-        keys |= {"restart": restart} if restart.startswith(("no", "on-failure")) else {}
-    if count != "1":
-        project.note(one.name, f"{count} replicas: each host runs {keys.get('instances', 1)}")
-    keys |= {
-        "health": _health(one, port, project),
-        "limits": _limits(one, deploy, project),
-        "logging": _logging(one, project),
-    }
-    one.keys |= {f"deploy.{key}": value for key, value in deploy.items()}
-    return {key: value for key, value in keys.items() if value or key == "entrypoint"}
+        if count != "1":
+            entry.set("instances", int(count) if count.isdecimal() else count, "replicas, on each host")
+        if restart.startswith(("no", "on-failure")):
+            entry.set("restart", restart, "restart")
+    if port:
+        entry.set("health", *_health(one, port))
+    for key, read, *place in AMOUNTS:
+        if value := read(str(one.get(*place))):
+            entry.set(key, value, one.project.signs.use("services", one.name, *place).rpartition(".")[2])
+    for pattern, step in CAN_NOT_RUN.items():
+        if re.search(pattern, " ".join(f"{one.stage.base} {one.stage.text}".split()) or one.image):
+            one.todo(f"its image does not run here as it is: {step}")
 
 
-def _health(one: Container, port: int | None, project: Project) -> str:
-    test = one.keys.pop("healthcheck", {}).get("test")
-    found = HEALTH.search(str(test))
-    if port and found and int(found[1] or 80) == port:
-        return found[2] or "/"
-    if test:
-        instead = (
-            "an instance is healthy if it accepts connections"
-            if port
-            else "a worker is healthy while it runs"
-        )
-        project.note(
-            one.name, f"healthcheck: left out, because it asks for no page of the service; {instead}"
-        )
-    return "tcp" if port else ""
+def checked(one: Container) -> tuple[int | None, str]:
+    """Return the port and the path that the health check of a container asks for."""
+    test = one.get("healthcheck", "test")
+    text = " ".join(map(str, test)) if isinstance(test, list) else str(test)
+    found = HEALTH.search(text)
+    if not found or not (found[1] or "http://" in text):
+        return None, ""
+    return int(found[1] or 80), "" if FOLLOWS.search(text) or "https://" in text else found[2]
 
 
-def _size(text: Any) -> str:
+def _health(one: Container, port: int) -> tuple[str, str]:
+    asked, path = checked(one)
+    if asked != port:
+        return "tcp", "better: a page that returns 200 when it can process requests"
+    one.take("healthcheck", "test")
+    if path in ("", "/"):
+        return "tcp", "the page of its healthcheck may redirect, but here a page must return 200"
+    return path, "healthcheck"
+
+
+def size(text: Any) -> str:
+    """Return an amount of bytes as the catalog writes it; empty if it is none."""
     found = SIZE.fullmatch(str(text))
     kib = int(float(found[1]) * UNITS[found[2].lower()]) // 1024 if found else 0
     return "" if not kib else f"{kib}K" if kib % 1024 else f"{kib // 1024}M"
 
 
-def _limits(one: Container, deploy: dict[str, Any], project: Project) -> dict[str, Any]:
-    resources = dict(expect(deploy.pop("resources", None), dict, f"{one.name}.deploy.resources"))
-    given = dict(expect(resources.pop("limits", None), dict, f"{one.name}.deploy.resources.limits"))
-    deploy |= {f"resources.{key}": value for key, value in resources.items()}
-    memory, cpus, tasks = (
-        str(one.keys.pop(short, given.pop(long, "")))
-        for short, long in (("mem_limit", "memory"), ("cpus", "cpus"), ("pids_limit", "pids"))
-    )
-    deploy |= {f"resources.limits.{key}": value for key, value in given.items()}
-    share = round(float(cpus) * 100) if re.fullmatch(r"\d{0,3}\.?\d{1,9}", cpus) else 0
-    found = {
-        "memory": _size(memory),
-        "cpu": f"{share}%" if share else "",
-        "tasks": NUMBER.fullmatch(tasks) and int(tasks),
-    }
-    for (key, value), text in zip(found.items(), (memory, cpus, tasks), strict=True):
-        if text not in ("", "0") and not value:
-            project.note(one.name, f"the limit {text} of {key}: left out, because it is no amount")
-    return {key: value for key, value in found.items() if value}
+def _share(text: str) -> str:
+    share = round(float(text) * 100) if re.fullmatch(r"\d{0,3}\.?\d{1,9}", text) else 0
+    return f"{share}%" if share else ""
 
 
-def _logging(one: Container, project: Project) -> dict[str, Any]:
-    given = one.keys.pop("logging", {})
-    options = expect(given.get("options"), dict, f"{one.name}.logging.options")
-    count = str(options.get("max-file", ""))
-    found = {"max_size": _size(options.get("max-size")), "max_file": NUMBER.fullmatch(count) and int(count)}
-    found = {key: value for key, value in found.items() if value}
-    if given.get("driver", "local") not in ("json-file", "local", "journald") or len(found) < len(options):
-        project.note(one.name, "logging: only max-size and max-file are kept, because logs go to the journal")
-    return found
+def _count(text: str) -> int:
+    return int(text) if re.fullmatch(r"\d{1,6}", text) else 0
 
 
-def note_others(one: Container, project: Project) -> None:
-    """Note the keys that nothing has taken."""
-    for key, value in one.keys.items():
-        fix = FIXES.get(key, "")
-        reason = REASONS.get(key) or fix.partition("remove it: ")[2] or "the catalog has no such key"
-        if value:
-            project.note(one.name, f"{key}: left out, because {reason}")
+# A key of the catalog, how its value is read, and from where. One that can't be read stays unused.
+AMOUNTS: tuple[tuple[Any, ...], ...] = (
+    ("limits.memory", size, "deploy", "resources", "limits", "memory"),
+    ("limits.memory", size, "mem_limit"),
+    ("limits.cpu", _share, "deploy", "resources", "limits", "cpus"),
+    ("limits.cpu", _share, "cpus"),
+    ("limits.tasks", _count, "deploy", "resources", "limits", "pids"),
+    ("limits.tasks", _count, "pids_limit"),
+    ("logging.max_size", size, "logging", "options", "max-size"),
+    ("logging.max_file", _count, "logging", "options", "max-file"),
+)

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator, Mapping, Sequence
+import re
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -13,19 +14,32 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.model.environment 
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.environment.env_files import read_env_file
 
 from tandem_cli.runner.yaml_limits import beyond_limit
+from tandem_cli.scaffold.compose import coolify
 from tandem_cli.scaffold.compose.syntax import ComposeError, expect, normalised, path, texts
+from tandem_cli.scaffold.signs import Place, Signs
 
 NAMES = ("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml")
 OVERRIDES = tuple(name.replace(".y", ".override.y") for name in NAMES)
+SETTINGS = ("COMPOSE_FILE", "COMPOSE_PATH_SEPARATOR", "COMPOSE_PROFILES", "COMPOSE_PROJECT_NAME")
 LARGEST_FILE = 1024**2  # bytes
 DEEPEST = 10  # levels of `extends` and `include`
-WITHOUT_EFFECT = ("name", "networks", "version", "volumes")  # the services tell what is left out of them
+# Stands for a variable that is not set, in these keys of a service; elsewhere, such a variable is empty.
+UNSET, WITH_UNSET = re.compile("\0(\\w+)\0"), ("command", "entrypoint", "environment")
 
 
 class Tagged(NamedTuple):
     """A value with `!override`, or None for `!reset`."""
 
     value: Any
+
+
+class Source(NamedTuple):
+    """A file. `folder`: where its paths start. `depth`: the levels of `extends` and `include` that lead to it."""
+
+    file: Path
+    folder: Path
+    variables: Mapping[str, str]
+    depth: int
 
 
 class Loader(yaml.SafeLoader):
@@ -36,9 +50,7 @@ class Loader(yaml.SafeLoader):
         keys = [key.value for key, _ in node.value if isinstance(key, yaml.ScalarNode) and key.value != "<<"]
         if len(set(keys)) < len(keys) and not hasattr(node, "is_merged"):
             twice = next(key for key in keys if keys.count(key) > 1)
-            raise yaml.MarkedYAMLError(
-                problem=f"the key {twice} is there twice", problem_mark=node.start_mark
-            )
+            raise yaml.MarkedYAMLError(None, None, f"the key {twice} is there twice", node.start_mark)
         return {str(key): value for key, value in super().construct_mapping(node, deep).items()}
 
     def flatten_mapping(self, node: yaml.MappingNode) -> None:
@@ -50,9 +62,8 @@ class Loader(yaml.SafeLoader):
         """Return a value that is not merged."""
         if isinstance(node, yaml.MappingNode):
             return Tagged(self.construct_mapping(node, deep=True))
-        return Tagged(
-            self.construct_sequence(node, deep=True) if isinstance(node, yaml.SequenceNode) else node.value
-        )
+        is_list = isinstance(node, yaml.SequenceNode)
+        return Tagged(self.construct_sequence(node, deep=True) if is_list else node.value)  # type: ignore[arg-type]
 
 
 for tag in ("bool", "float", "int", "timestamp", "value"):
@@ -63,66 +74,83 @@ Loader.add_constructor("!override", Loader.override)
 
 @dataclass
 class Project:
-    """The services with the forms of `syntax`. `notes`: what is left out or changed, by what it is about."""
+    """The merged files. `signs`: all their keys, with the forms of `syntax`. `variables`: of .env and the shell.
+
+    `unset`: the variables without a value, each with a place that needs it. `required`: those that Compose demands.
+    `inactive`: the services that need a profile, with its name. `template`: if the file leaves values to Coolify.
+    """
 
     files: list[Path]
     variables: dict[str, str]
-    services: dict[str, dict[str, Any]] = field(default_factory=dict)
-    secrets: dict[str, dict[str, Any]] = field(default_factory=dict)
-    configs: dict[str, dict[str, Any]] = field(default_factory=dict)
-    notes: dict[str, list[str]] = field(default_factory=dict)
+    signs: Signs = field(default_factory=Signs)
+    unset: list[tuple[str, Place]] = field(default_factory=list)
+    required: set[str] = field(default_factory=set)
+    inactive: dict[str, str] = field(default_factory=dict)
+    template: coolify.Template | None = None
 
     @property
     def folder(self) -> Path:
         """Where relative paths start."""
         return self.files[0].parent
 
-    def note(self, about: str, text: str) -> None:
-        """Say what is left out or changed, once."""
-        if text not in self.notes.setdefault(about, []):
-            self.notes[about].append(text)
+    def has_generated(self, text: str) -> bool:
+        """Return whether a text has a password that was made for a template."""
+        return bool(self.template and any(value in text for value in self.template.generated.values()))
 
 
 def read(named: Sequence[Path], profiles: Sequence[str], shell: Mapping[str, str]) -> Project:
-    """Read files, of which later ones override earlier ones; a folder stands for its usual ones.
+    """Read files, of which later ones override earlier ones; a folder stands for those that Compose reads there.
 
     `shell`: the variables of the command. Raises `ComposeError`.
     """
-    files = [file for one in named for file in _files(one)]
-    project = Project(files, {})
-    project.variables = _variables(project.folder, shell)
+    files = [file for one in named for file in _files(one, shell)]
+    folder = files[0].parent
+    variables = {"COMPOSE_PROJECT_NAME": folder.resolve().name} | _variables(folder, shell)
+    project = Project(files, variables | {"PWD": str(folder.resolve())})
+    project.template = coolify.template(b"\n".join(map(_content, files)).decode(errors="replace"), variables)
+    if project.template:
+        project.variables = project.template.defaults | project.template.generated | project.variables
+    tree: dict[str, Any] = {}
     for file in files:
-        _add(file, project.folder, project.variables, project, 0)
-    for unread in (project.folder / name for name in OVERRIDES):
-        if unread.is_file() and unread not in files:
-            project.note(unread.name, f"not read. If it is for production, add --compose {unread}")
-    known = {name for service in project.services.values() for name in service.get("profiles", ())}
-    if unknown := sorted(set(profiles) - known):
-        raise ComposeError(
-            f"no service has the profile {unknown[0]}. Next: name one of: {', '.join(sorted(known)) or 'none'}"
-        )
-    profiles = profiles or project.variables.get("COMPOSE_PROFILES", "").split(",")
-    for name, service in list(project.services.items()):
-        if (own := service.pop("profiles", None)) and not own.keys() & set(profiles):
-            project.note(name, f"left out: it needs --profile {next(iter(own))}")
-            del project.services[name]
-    if not project.services:
-        raise ComposeError(
-            f"{files[0]} has no `services` that run without a profile. Next: name another file, or --profile"
-        )
+        tree = _added(tree, Source(file, folder, project.variables, 0), project)
+    _select(tree["services"], profiles, project)
+    project.signs.collect(tree)
+    for name in _variables(folder, {}):
+        if name.startswith("COMPOSE_") and name not in SETTINGS:
+            project.signs.collect(None, ".env", name)
+    for unread in sorted({*(folder / name for name in OVERRIDES), *_chosen(folder, shell)} - set(files)):
+        if unread.is_file():
+            project.signs.note(f"not read. If it is for production, add --compose {unread}", unread.name)
     return project
 
 
-def _files(named: Path) -> list[Path]:
+def _select(services: dict[str, Any], profiles: Sequence[str], project: Project) -> None:
+    """Find the services that do not run with these profiles."""
+    known = {name for service in services.values() for name in service.get("profiles", ())}
+    if unknown := sorted(set(profiles) - known):
+        listed = ", ".join(sorted(known)) or "none"
+        raise ComposeError(f"no service has the profile {unknown[0]}. Next: name one of: {listed}")
+    profiles = profiles or project.variables.get("COMPOSE_PROFILES", "").split(",")
+    for name, service in services.items():
+        if (own := service.pop("profiles", None)) and not own.keys() & set(profiles):
+            project.inactive[name] = next(iter(own))
+    if services.keys() <= project.inactive.keys():
+        raise ComposeError(f"{project.files[0]} has no `services` that run. Next: name a file, or --profile")
+
+
+def _chosen(folder: Path, shell: Mapping[str, str]) -> list[Path]:
+    variables = _variables(folder, shell)
+    names = variables.get("COMPOSE_FILE", "").split(variables.get("COMPOSE_PATH_SEPARATOR") or ":")
+    return [path(name, folder) for name in names if name]
+
+
+def _files(named: Path, shell: Mapping[str, str]) -> list[Path]:
     if not named.is_dir():
         return [named]
-    found = [
-        next((named / name for name in names if (named / name).is_file()), None)
-        for names in (NAMES, OVERRIDES)
-    ]
-    if found[0] is None:
+    usual = [[named / name for name in names if (named / name).is_file()][:1] for names in (NAMES, OVERRIDES)]
+    if not usual[0] and not _chosen(named, shell):
         raise ComposeError(f"{named} has no {NAMES[0]}. Next: name the Compose file")
-    return [file for file in found if file]
+    return _chosen(named, shell) or [*usual[0], *usual[1]]
 
 
 def _content(file: Path) -> bytes:
@@ -161,29 +189,33 @@ def _load(file: Path) -> dict[str, Any]:
         raise ComposeError(f"{file} is no text in UTF-8. Next: save it as UTF-8") from None
 
 
-def _interpolated(value: Any, variables: Mapping[str, str], project: Project) -> Any:
-    """Return a value with its references replaced. A variable that is not set is empty, also one that is required."""
+def _interpolated(value: Any, variables: Mapping[str, str], project: Project, place: Place = ()) -> Any:
+    """Return a value with its references replaced. Extensions at the top only have anchors, and lose their content."""
     if isinstance(value, Tagged):
-        return Tagged(_interpolated(value.value, variables, project))
+        return Tagged(_interpolated(value.value, variables, project, place))
     if isinstance(value, dict):
         return {
-            key: _interpolated(item, variables, project) for key, item in value.items() if key[:2] != "x-"
+            key: _interpolated(item if place or key[:2] != "x-" else None, variables, project, (*place, key))
+            for key, item in value.items()
         }
     if isinstance(value, list):
-        return [_interpolated(item, variables, project) for item in value]
+        return [_interpolated(item, variables, project, place) for item in value]
     if isinstance(value, str) and "\0" in value:
         raise ComposeError(f"{project.files[0]}: a value has the character NUL. Next: remove it")
-    if not isinstance(value, str) or "$" not in value:
+    if not isinstance(value, str) or "$" not in value or place[2:] == ("volumes", "content"):
         return value
     unset = list[str]()
     try:
         references.expand(value, variables.get, unset.append)
-        for name in filter(str.isidentifier, unset):
-            project.note("variables that are set neither in .env nor in the shell, and so are empty", name)
-        known = {**variables, **dict.fromkeys(unset, "\0")}
-        return references.expand(value, known.get, str).replace("\0", "")
+        marks = {name: f"\0{name}\0" for name in unset if name.isidentifier()}
+        text = references.expand(value, {**variables, **marks}.get, str)
     except references.BeyondLimit as error:
         raise ComposeError(f"{project.files[0]}: {error.args[0]}. Next: {error.args[1]}") from None
+    project.required.update(re.findall(r"\$\{(\w+):?\?", value))
+    if place[0] == "services" and place[2:] and place[2] in WITH_UNSET:
+        return text
+    project.unset += [(name, place) for name in marks]
+    return UNSET.sub("", text)
 
 
 def _untagged(value: Any, place: tuple[str, ...], tagged: list[tuple[str, ...]]) -> Any:
@@ -206,59 +238,41 @@ def _merged(base: Any, other: Any, replaced: Sequence[tuple[str, ...]] = ()) -> 
     return kept | {key: _merged(kept.get(key), value, inner[key]) for key, value in other.items()}
 
 
-def _add(file: Path, folder: Path, variables: Mapping[str, str], project: Project, depth: int) -> None:
-    """Merge a file into the project. `folder`: where its paths start."""
-    tagged: list[tuple[str, ...]] = []
+def _added(tree: dict[str, Any], source: Source, project: Project) -> dict[str, Any]:
+    """Return the keys of earlier files with those of this one."""
+    (file, folder, variables, depth), tagged = source, list[Place]()
     top = _untagged(_interpolated(_load(file), variables, project), (), tagged)
-    for files in _included(top.pop("include", None), f"{file}: include", folder, depth):
+    for item in expect(top.pop("include", None), list, f"{file}: include"):
+        if depth >= DEEPEST:
+            raise ComposeError(f"{file}: include has a cycle. Next: remove it")
+        rest = dict(item) if isinstance(item, dict) else {"path": item}
+        files = [path(name, folder) for name in texts(rest.pop("path", None), f"{file}: include")]
         for other in files:
-            _add(other, files[0].parent, _variables(files[0].parent, variables), project, depth + 1)
-    services = expect(top.pop("services", None), dict, f"{file}: services")
-    found = {name: _service(name, services, file, folder, variables, project, 0) for name in services}
-    project.services = _merged(
-        project.services, found, [place[1:] for place in tagged if place[:1] == ("services",)]
-    )
-    for kind, known in (("secrets", project.secrets), ("configs", project.configs)):
-        for name, source in expect(top.pop(kind, None), dict, f"{file}: {kind}").items():
-            known[name] = dict(expect(source, dict, f"{file}: {kind}.{name}"))
-            if "file" in known[name]:
-                known[name]["file"] = path(expect(source["file"], str, f"{file}: {kind}.{name}.file"), folder)
-    for key in sorted(top.keys() - set(WITHOUT_EFFECT)):
-        project.note(file.name, f"{key}: left out, because only `services` are read")
+            inner = files[0].parent
+            tree = _added(tree, Source(other, inner, _variables(inner, variables), depth + 1), project)
+        tree = _merged(tree, {"include": rest} if rest else {})
+    services = expect(top.get("services"), dict, f"{file}: services")
+    top["services"] = {name: _service(name, services, source, project) for name in services}
+    for kind in ("secrets", "configs"):
+        for name, given in expect(top.get(kind), dict, f"{file}: {kind}").items():
+            if "file" in expect(given, dict, f"{file}: {kind}.{name}"):
+                given["file"] = path(expect(given["file"], str, f"{file}: {kind}.{name}.file"), folder)
+    return dict(_merged(tree, top, tagged))
 
 
-def _included(value: Any, where: str, folder: Path, depth: int) -> Iterator[list[Path]]:
-    for item in expect(value, list, where):
-        if depth >= DEEPEST or (isinstance(item, dict) and set(item) != {"path"}):
-            raise ComposeError(
-                f"{where} has a cycle, or other keys than `path`. Next: use `docker compose config`"
-            )
-        yield [path(name, folder) for name in texts(item["path"] if isinstance(item, dict) else item, where)]
-
-
-def _service(
-    name: str,
-    services: Mapping[str, Any],
-    file: Path,
-    folder: Path,
-    variables: Mapping[str, str],
-    project: Project,
-    depth: int,
-) -> dict[str, Any]:
+def _service(name: str, services: Mapping[str, Any], source: Source, project: Project) -> dict[str, Any]:
     """Return a service of a file with all that it extends."""
-    where = f"{file}: services.{name}"
+    (file, folder, variables, depth), where = source, f"{source.file}: services.{name}"
     if name not in services or depth >= DEEPEST:
         raise ComposeError(f"{where} does not exist, or extends itself. Next: correct `extends`")
     own = normalised(expect(services[name], dict, where), where, folder)
     if not (extends := own.pop("extends", None)):
         return own
-    extends = expect({"service": extends} if isinstance(extends, str) else extends, dict, f"{where}.extends")
-    if "file" in extends:
-        file = Path(os.path.normpath(path(expect(extends["file"], str, f"{where}.extends.file"), folder)))
+    rest = dict(expect({"service": extends} if isinstance(extends, str) else extends, dict, where))
+    if "file" in rest:
+        file = Path(os.path.normpath(path(expect(rest.pop("file"), str, f"{where}.extends.file"), folder)))
         top = _untagged(_interpolated(_load(file), variables, project), (), [])
         services, folder = expect(top.get("services"), dict, f"{file}: services"), file.parent
-    other = expect(extends.get("service"), str, f"{where}.extends.service")
-    merged: dict[str, Any] = _merged(
-        _service(other, services, file, folder, variables, project, depth + 1), own
-    )
-    return merged
+    other = expect(rest.pop("service", None), str, f"{where}.extends.service")
+    base = _service(other, services, Source(file, folder, variables, depth + 1), project)
+    return dict(_merged(base, own | ({"extends": rest} if rest else {})))

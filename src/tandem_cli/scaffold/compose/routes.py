@@ -1,137 +1,86 @@
-"""Which applications serve HTTP on which port, and for whom: from their ports, and from their proxies."""
+"""How users reached each application: through labels, Coolify's variables, a proxy, or published ports."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
-from itertools import islice
-from pathlib import Path
+from collections.abc import Iterator
 
-from tandem_cli.scaffold.compose.containers import APP, PROXY, Container
-from tandem_cli.scaffold.compose.reading import Project
-from tandem_cli.scaffold.compose.syntax import HIGHEST_PORT
-from tandem_cli.scaffold.images import exposed, http_port
+from tandem_cli.scaffold.compose import coolify, proxies, traefik
+from tandem_cli.scaffold.compose.containers import APP, PROXY, SITE, Container, Containers
+from tandem_cli.scaffold.compose.links import PROTECTS, Route, links, port_number
+from tandem_cli.scaffold.images import http_port
 
-PUBLIC_NAME = re.compile(r"([a-z0-9-]+\.)+(?!(localhost|local|test)$)[a-z]{2,}")
-MOST_FILES, LONGEST = 50, 100_000  # of a proxy's configuration; bytes of each
-# The lowest one gets the route `/`.
-BY_PROXY, ON_PORT_80, ON_ANOTHER_PORT = 0, 1, 2
-FRONT = re.compile(r"front|web|client|ui")
+# Mail, DNS, LDAP, MQTT, databases, and debuggers.
+NOT_HTTP = (21, 25, 53, 143, 389, 465, 587, 636, 993, 1883, 2222, 3306, 5005, 5432, 6379, 9229, 25565, 27017)
+PUBLISHED = "ports"
+URL = re.compile(r"(?:\w+://)?([\w.-]*)(?::\d+)?([\w./-]*)")  # a host and a path, which can be empty
 
 
-@dataclass
-class Web:
-    """`rank`: None if users do not reach it. `hostnames`, `paths`: what the proxy's rules say."""
-
-    port: int
-    rank: tuple[int, bool] | None = None
-    hostnames: list[str] = field(default_factory=list)
-    paths: list[str] = field(default_factory=list)
-
-
-def web(one: Container, others: Mapping[str, Container], project: Project) -> Web | None:
-    """Return how an application serves; None for a worker. Takes its ports and the labels for Traefik."""
-    ports, expose = one.keys.pop("ports", {}), one.keys.pop("expose", {})
-    labels = _traefik_labels(one)
-    rules = " ".join(value for key, value in labels.items() if key.endswith(".rule"))
-    published = http_port([port.target for port in ports.values() if port.is_plain])
-    inner = http_port([int(text) for text in expose if re.fullmatch(r"[1-9]\d{0,3}", text)]) or exposed(
-        one.stage
-    )
-    named = [value for key, value in labels.items() if key.endswith(".port")] + [
-        one.variables.get("VIRTUAL_PORT", "")
-    ]
-    proxies = " ".join(text for other in others.values() if other.kind == PROXY for text in _settings(other))
-    hostnames = re.findall(
-        r"[\w.-]+", " ".join([*re.findall(r"Host\(([^)]*)", rules), one.variables.get("VIRTUAL_HOST", "")])
-    )
-    proxied = (
-        _first_port(named)
-        or _port_in(proxies, one)
-        or ((published or inner or 80) if hostnames or rules else None)
-    )
-    callers = " ".join(
-        value for other in others.values() if other.kind == APP for value in other.variables.values()
-    )
-    port = (
-        proxied
-        or published
-        or _port_in(callers, one)
-        or (inner if expose or _is_behind(one, others) else None)
-    )
-    for text, given in ports.items():
-        if given.target != port or not given.is_plain:
-            project.note(
-                one.name, f"ports {text}: left out, because users reach only one port of a service, by HTTP"
-            )
-        elif given.is_local and not proxied:
-            project.note(
-                one.name,
-                f"ports {text}: was only for the own host, and is now public. To limit it, see allow_from",
-            )
-    if port is None:
-        return None
-    is_public = proxied or published or _is_behind(one, others)
-    way = (
-        BY_PROXY
-        if proxied
-        else ON_PORT_80
-        if any(p.published == "80" for p in ports.values())
-        else ON_ANOTHER_PORT
-    )
-    for name in hostnames:
-        if not PUBLIC_NAME.fullmatch(name.lower()):
-            project.note(one.name, f"the host name {name}: left out, because it is not a public one")
-    return Web(
-        port,
-        (way, not FRONT.search(one.name)) if is_public else None,
-        list(dict.fromkeys(name.lower() for name in hostnames if PUBLIC_NAME.fullmatch(name.lower()))),
-        list(dict.fromkeys(re.findall(r"PathPrefix\(.(/[\w./-]*).\)", rules))),
-    )
+def routes(found: Containers) -> list[Route]:
+    """Return all routes. Published ports count only for a container to which nothing else leads."""
+    fronts = [one for one in found.values() if one.kind in (APP, PROXY, SITE)]
+    declared: list[Route] = []
+    for route in (route for one in fronts if one.program != "traefik" for route in _declared(one, found)):
+        # Workers repeat the variables of their service.
+        earlier = [(it.source, it[2:]) for it in declared if it.source != traefik.SOURCE]
+        declared += [] if (route.source, route[2:]) in earlier else [route]
+    result, starts = [route for route in declared if route.container.kind == APP], []
+    for proxy in (one for one in fronts if one.kind != APP):
+        outer = [route for route in declared if route.container is proxy] or list(_published(proxy))
+        guards = tuple(guard for route in outer for guard in (*route.guards, *route.allowed))
+        starts.append((*outer, Route(proxy, "its pages", (proxy.name,)))[0]._replace(guards=guards))
+        result += proxies.routes(proxy, starts[-1], found)
+    if not any(route.container.kind == APP for route in result):
+        result += {route.container: route for start in starts for route in _guessed(start, found)}.values()
+    served = {route.container for route in result}
+    result += [route for one in fronts if one.kind == APP and one not in served for route in _published(one)]
+    return [route._replace(guards=(*route.guards, *_other_guards(route, found))) for route in result]
 
 
-def _traefik_labels(one: Container) -> dict[str, str]:
-    """Take the labels that `web` understands."""
-    labels = one.keys.get("labels", {})
-    known = re.compile(
-        r"traefik\.(enable|docker\.network|http\.(routers\..*\.(rule|entrypoints|tls.*)|services\..*\.port))"
-    )
-    found = {key: value or "" for key, value in labels.items() if known.fullmatch(key)}
-    one.keys["labels"] = {key: value for key, value in labels.items() if key not in found}
-    return {} if found.get("traefik.enable") == "false" else found
+def _declared(one: Container, found: Containers) -> Iterator[Route]:
+    """Yield the routes that a container asks a proxy for."""
+    yield from (of_traefik := list(traefik.routes(one, found)))
+    for name in one.names("environment") if not of_traefik else ():
+        if address := coolify.ADDRESS.fullmatch(name):
+            host, path = URL.findall(one.variables.get(name, ""))[0]
+            yield Route(one, name, (host or coolify.site(name),), port_number(address["port"]), path or "/")
+    if hosts := re.findall(r"[\w.*-]+", one.variables.get("VIRTUAL_HOST", "").lower()):
+        port, path, to = (one.variables.get(f"VIRTUAL_{key}") for key in ("PORT", "PATH", "DEST"))
+        yield Route(one, "VIRTUAL_HOST", tuple(hosts), port_number(port), path or "/", to == "/" != path)
+        if one.variables.get("VIRTUAL_PROTO", "http") != "http":
+            one.todo("the proxy spoke no plain HTTP with it (VIRTUAL_PROTO): let it serve HTTP")
 
 
-def _is_behind(one: Container, others: Mapping[str, Container]) -> bool:
-    return any(other.kind == PROXY and one.name in other.needs for other in others.values())
+def _published(one: Container) -> Iterator[Route]:
+    ports = [port for port in one.items("ports").values() if port.is_plain and port.target not in NOT_HTTP]
+    public = [port for port in ports if not port.address] or ports
+    on_80 = [port.target for port in public if port.published == "80"]
+    if target := http_port(on_80 or [port.target for port in public]):
+        guards = tuple(f"a port that was open only at {port.address}" for port in public[:1] if port.address)
+        yield Route(one, PUBLISHED, (one.name,), target, guards=guards)
 
 
-def _first_port(texts: list[str]) -> int | None:
-    return next(
-        (int(text) for text in texts if re.fullmatch(r"\d{1,5}", text) and 0 < int(text) <= HIGHEST_PORT),
-        None,
-    )
+def _guessed(outer: Route, found: Containers) -> Iterator[Route]:
+    """Yield routes to the applications that a proxy names, whose rules are not understood."""
+    proxy = outer.container
+    needed = [(other, None) for other in proxy.needs if proxy.program != "traefik"]
+    for server, port in (*needed, *(link[1:] for link in links(proxy, found))):
+        if server.kind == APP:
+            server.todo(f"its route is a guess: compare it with the rules of {proxy.name}")
+            yield Route(server, "a guess", (server.name,), port, guards=(*outer.guards, *_in_files(proxy)))
 
 
-def _port_in(text: str, one: Container) -> int | None:
-    """Return the port with which a text names a container."""
-    names = "|".join(map(re.escape, one.hostnames))
-    ports = re.findall(rf"(?<![\w.-])(?:{names}):(\d+)", text)
-    return _first_port(ports) or (80 if re.search(rf"http://(?:{names})(?![\w.:-])", text) else None)
+def _in_files(proxy: Container) -> list[str]:
+    texts = [*proxy.mounts, *proxy.variables, *(re.sub(r"#.*", "", text) for _, text in proxy.settings())]
+    return [f"`{word[0]}` in {proxy.name}" for text in texts if (word := PROTECTS.search(text))]
 
 
-def _settings(proxy: Container) -> Iterator[str]:
-    """Return the texts that can configure a proxy."""
-    yield from (*proxy.variables.values(), *(proxy.keys.get("command") or ()))
-    places = [
-        mount.source for mount in proxy.keys.get("volumes", {}).values() if isinstance(mount.source, Path)
-    ]
-    if proxy.build:
-        places += [
-            Path(proxy.build["context"], name) for name in re.findall(r"(?m)^COPY (\S+)", proxy.stage.text)
-        ]
-    for place in places:
-        for file in islice(place.glob("*"), MOST_FILES) if place.is_dir() else [place]:
-            if file.is_file():
-                with file.open("rb") as stream:
-                    yield stream.read(LONGEST).decode(errors="replace")
+def _other_guards(route: Route, found: Containers) -> Iterator[str]:
+    """Yield the protections that are not part of a route's own rules."""
+    one = route.container
+    for name in (name for place in traefik.LABELS for name in one.names(*place)):
+        if PROTECTS.search(name) and not (route.source == traefik.SOURCE and name.startswith("traefik.http")):
+            yield f"the label {name}"
+    if route.source == "VIRTUAL_HOST":
+        yield from ["NETWORK_ACCESS"] if one.variables.get("NETWORK_ACCESS") == "internal" else []
+        yield from (guard for proxy in found.values() if proxy.kind == PROXY for guard in _in_files(proxy))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Collection
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -10,13 +11,15 @@ from typing import Any
 from tandem_cli.runner.secret_files import value_of
 from tandem_cli.scaffold.compose.containers import Container
 from tandem_cli.scaffold.compose.reading import Project
+from tandem_cli.scaffold.compose.syntax import ITEM
 
 FOLDER = "/run/secrets/"
 NAME = re.compile(
-    r"(?i)(PASS(WORD|WD|PHRASE)?|PWD|SECRET|TOKEN|(?<!PUBLIC_)KEY(_?BASE)?|SALT|PEPPER|CREDENTIALS|DSN)S?(_?\d+)?$"
+    r"(?i)(PASS(WORD|WD|PHRASE)?(_HASH)?|PWD|_PW|SECRET|TOKEN|(?<!PUBLIC_)KEY(_?BASE)?|SALT|PEPPER|CREDENTIALS|DSN)S?(_?\d+)?$"
 )
 IN_VALUE = re.compile(
     r"(?i)://[^/\s]*:[^/\s]+@|\b(password|pwd|secret|token)=[^\s;&]|-----BEGIN [A-Z ]*PRIVATE"
+    r"|\$\{(secret|database):"  # the catalog could not have this as text
 )
 NO_SECRET = re.compile(r"(?i)true|false|yes|no|[01]|/run/secrets/.*|")
 RESERVED = re.compile(r"(broker|database|redis|valkey)_password|bucket_secret_key|internal_token.*")
@@ -41,25 +44,23 @@ class Secrets:
             name += "_2"
         return name
 
-    def reference(self, variable: str, value: str) -> str:
-        """Return the reference to a secret in the place of a variable's value; empty if that has no password."""
-        return f"${{secret:{self.add(variable, value)}}}" if is_secret(variable, value) else ""
-
-    def take_files(self, one: Container, variables: dict[str, str], project: Project) -> dict[str, str]:
+    def take_files(self, one: Container, rewritten: Collection[str]) -> dict[str, str]:
         """Add the `secrets` of a container, and return the variables whose paths change.
 
-        `variables`: the rewritten ones. The file of a password that the platform replaces is not needed.
+        `rewritten`: variables with new values. The file of a password that the platform replaces is not needed.
         """
         changed: dict[str, str] = {}
-        for target, source in one.keys.pop("secrets", {}).items():
-            path = target if target.startswith("/") else FOLDER + target
+        for target in one.names("secrets"):
+            source, path = one.take("secrets", target, ITEM), target if target[:1] == "/" else FOLDER + target
             naming = [name for name, value in one.variables.items() if value == path]
-            if naming and all(name in variables for name in naming):
+            value = _value(source, one.project)
+            if naming and all(name in rewritten for name in naming):
                 continue
-            name = self.add(Path(path).name, _value(project.secrets.get(source, {}), project))
-            changed |= {variable: FOLDER + name for variable in naming if variable not in variables}
-            if FOLDER + name != path and not naming:
-                project.note(one.name, f"secret {source}: is now in {FOLDER}{name} instead of {path}")
+            name = self.add(Path(path).name, value)
+            if FOLDER + name != path:
+                changed |= {variable: FOLDER + name for variable in naming if variable not in rewritten}
+                if not naming:
+                    one.todo(f"the secret {source} is now in {FOLDER}{name}: let it read that, not {path}")
         return changed
 
     def key(self) -> list[Any]:
@@ -67,10 +68,10 @@ class Secrets:
         return [{"name": name, "kind": "provided"} for name in self.values]
 
 
-def _value(source: dict[str, Any], project: Project) -> str | None:
-    if "file" not in source:
-        return project.variables.get(str(source.get("environment")))
+def _value(name: str, project: Project) -> str | None:
+    if not (file := project.signs.take("secrets", name, "file")):
+        return project.variables.get(str(project.signs.take("secrets", name, "environment")))
     try:
-        return value_of(source["file"].read_bytes()).decode() or None
+        return value_of(file.read_bytes()).decode() or None
     except (OSError, UnicodeDecodeError):
         return None

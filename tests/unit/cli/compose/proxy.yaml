@@ -15,7 +15,7 @@ services:
     environment:
       DB_PASSWORD_FILE: /run/secrets/db-password
       MAIL_KEY_FILE: /run/secrets/mail-key
-      JDBC: jdbc:postgresql://postgres:5432/api
+      DB_URL: jdbc:postgresql://postgres:5432/api
       DOTNET: Host=postgres;Database=api;Username=api;Password=of-postgres
     secrets: [db-password, mail-key]
     volumes: ["./api.conf:/etc/api.conf:ro", "/var/run/docker.sock:/var/run/docker.sock"]
