@@ -97,6 +97,8 @@
   paths: P/components/vip.py playbooks/plays/vip.yml
 
 # Services and their builds
+- suites: [services-images, users-compose]
+  paths: P/builds/images/image_builds.py
 - suites: [services-images]
   paths: >-
     roles/service/{files/{start_image.py,tandem-ports@.service},templates/image.j2} M/{services/layers.py,socket_hooks/*}

@@ -1,13 +1,14 @@
 """A Compose project moves to a new host with the script that `tandem new --compose` writes.
 
-The lab has no Docker. Postgres and Valkey run on `world` instead, and a script in the place of `docker` leads there.
+It runs in a Docker engine on `world`, which also builds its image for the platform.
 """
 
+import json
 import shutil
 
 import pytest
 
-from tests.support import image_base
+from tests.support import docker_engine, image_base
 from tests.support.controller import first_platform
 from tests.support.gallery import browser
 from tests.support.hosts import EDGES
@@ -17,55 +18,63 @@ from tests.support.waiting import wait
 pytestmark = pytest.mark.lab("bare")
 
 NAME = "shop.example.org"
+# No registry is in reach, so the images of the servers are made of Debian's packages.
+SERVERS = {
+    "postgres:17": """FROM servers
+ENV PATH=/usr/lib/postgresql/17/bin:/usr/bin:/bin
+RUN install -d -o postgres /run/postgresql /data
+USER postgres
+RUN initdb --no-sync --auth=trust -E UTF8 /data && echo 'host all all all trust' >>/data/pg_hba.conf
+CMD ["postgres", "-D", "/data", "-h", "*"]
+""",
+    "valkey/valkey:8": """FROM servers
+WORKDIR /data
+CMD ["/usr/bin/valkey-server", "--protected-mode", "no"]
+""",
+}
+# The worker does not run, so a job waits for the new one.
 OLD_SERVER = """
-pg_createcluster 17 main --start
-systemctl start valkey-server
-sudo -u postgres psql -c 'create database notes' -c '\\c notes' -c "create table notes as select 'of Postgres' as text"
-valkey-cli -n 2 rpush jobs upload
+cd ../notes
+docker compose up --detach db queue
+until docker compose exec -T db pg_isready; do docker compose ps --services --status running | grep -x db; done
+docker compose exec -T db createdb notes
+docker compose exec -T db psql -c "create table notes as select 'of Postgres' as text" notes
+docker compose exec -T queue valkey-cli -n 2 rpush jobs upload
+docker compose up --detach --build web scheduler
+docker compose exec -T web sh -c 'printf "of the volume" >/app/uploads/upload'
 """
-DOCKER = """#!/bin/sh
-set -eu
-test -f "$COMPOSE_FILE"
-case "$*" in
-  "compose ps "*) printf 'db\\nqueue\\n'; test -e "$HOME/stopped" || echo web ;;
-  "compose stop web worker scheduler") touch "$HOME/stopped" ;;
-  "compose exec -T db pg_dump "*) shift 4; ssh -n {old} sudo -u postgres "$@" | head -c "${{DUMP_BYTES:-1G}}" ;;
-  "compose exec -T db pg_restore "*) shift 4; ssh {old} sudo -u postgres "$@" ;;
-  "compose exec -T queue "*) shift 4; ssh -n {old} "$@" ;;
-  "compose cp queue:/data/dump.rdb "*) ssh -n {old} sudo cat /var/lib/valkey/dump.rdb >"$4" ;;
-  "compose cp "*":/app/uploads/. -") tar -cf - -C "$HOME/uploads" . ;;
-  *) exit 2 ;;
-esac
+STAGE = """
+FROM first AS second
+ARG WORD
+RUN --mount=type=secret,id=token --mount=type=cache,target=/cache \\
+  echo "step $((6 * 7)): $(cat /run/secrets/token)" && test "$WORD" != fail && echo "the word is $WORD" >word
+FROM first
 """
 
 
 @pytest.fixture(scope="module")
 def user(lab, tmp_path_factory):
-    env = lab.env()
-    old = env["hosts"]["world"]["address"]
-    lab.reset("world", with_packages=True)
-    lab.run("world", ["bash", "-ec", OLD_SERVER], timeout=600, check=True)
-    with first_platform(lab, tmp_path_factory.mktemp("c"), old) as user:
-        (user.home / "bin/docker").write_text(DOCKER.format(old=f"{env['ssh']['user']}@{old}"))
-        (user.home / "bin/docker").chmod(0o755)
-        (user.home / "uploads").mkdir()
-        (user.home / "uploads/upload").write_text("of the volume")
-        (user.home / "storage.conf").write_text(
-            f'[storage]\ndriver = "overlay"\ngraphroot = "{user.home}/graph"\nrunroot = "{user.home}/run"\n'
-        )
-        user.environment["CONTAINERS_STORAGE_CONF"] = str(user.home / "storage.conf")
+    with first_platform(lab, tmp_path_factory.mktemp("c")) as user:
+        docker_engine.install(lab, user)
+        (user.home / "servers.tar.gz").write_bytes(image_base.layer(("postgresql-17", "valkey-server")))
+        user.run("docker", "import", "../servers.tar.gz", "servers")
+        for image, dockerfile in SERVERS.items():
+            user.run("docker", "build", "--tag", image, "-", input=dockerfile)
         project = shutil.copytree(ROOT / "tests/e2e/apps/compose", user.home / "notes")
         (project / "debian.tar.gz").write_bytes(image_base.layer(("python3-psycopg2", "python3-redis")))
+        user.run("sh", "-exc", OLD_SERVER)
         yield user
 
 
 def test_the_script_moves_the_data(lab, user):
     shown = user.tandem("new", ".", "--compose", "../notes").shown
     print(shown)
-    assert "Before you deploy" not in shown and "sh move-web.sh" in shown
-    cut = user.run("env", "DUMP_BYTES=900", "sh", "move-web.sh", check=False).shown
-    assert "pg_restore: error" in cut and not list(user.home.glob(".local/state/tandem/moves/**/*.dump")), cut
+    assert "TODO" not in shown and "sh move-web.sh" in shown
     user.converse("sh move-web.sh", {"Continue?": "y"})
+    running = user.run(
+        "docker", "compose", "-f", "../notes/compose.yaml", "ps", "--services", "--status=running"
+    )
+    assert {"db", "web", "scheduler"} & set(running.shown.split()) == {"db"}
     assert "Nothing was changed" in user.run("sh", "move-web.sh").shown
     assert (
         (user.folder / "inventory/.secrets/services/web/secret_key").read_text().startswith("$ANSIBLE_VAULT")
@@ -83,7 +92,7 @@ def test_the_next_deployments_need_no_dump(lab, user):
 
 
 def test_an_import_can_be_repeated(lab, user):
-    user.run("tar", "-cf", "../uploads.tar", "-C", "../uploads", ".")
+    user.run("sh", "-ec", "docker compose -f ../notes/compose.yaml cp web:/app/uploads/. - >../uploads.tar")
     assert not user.tandem("volume", "import", "web:/app/uploads", "../uploads.tar").hosts_changed
     lab.run(EDGES[0], ["find", "/srv/web-uploads", "-mindepth", "1", "-delete"], check=True)
     user.tandem("volume", "import", "web:/app/uploads", "../uploads.tar")
@@ -98,3 +107,23 @@ def test_the_scheduler_has_its_lease(lab, user):
 def test_a_shell_on_the_terminal_has_the_secrets(user):
     program = "import os; os.chown('/', 1, 1); print(open('/run/secrets/secret_key').read().upper()); exit(3)"
     assert "OF THE OLD SERVER" in user.converse("tandem run -t web python3", {">>> ": program}, code=3)
+
+
+def test_docker_builds_a_stage_and_a_failed_step_shows_its_output_without_the_secret(user):
+    dockerfile = user.home / "notes/Dockerfile"
+    dockerfile.write_text(dockerfile.read_text().replace("FROM scratch", "FROM scratch AS first") + STAGE)
+    user.environment["TOKEN"] = "the-token-of-the-build"
+
+    def deploy(word):
+        build = {"target": "second", "args": {"WORD": word}, "secrets": {"token": {"environment": "TOKEN"}}}
+        override = json.dumps({"services_override": {"web": {"build": build}}})
+        (user.folder / "inventory/group_vars/all/override.yml").write_text(override)
+        return user.tandem("deploy", "web", check=False)
+
+    failed = deploy("fail")
+    said = " ".join(failed.shown.split())
+    assert failed.rc and "docker build failed" in said and "step 42: ***" in said, failed.shown
+    assert "the-token-of-the-build" not in failed.shown + failed.output
+    built = deploy("built")
+    assert not built.rc, built.shown
+    assert "the word is built" in user.tandem("run", "web", "cat", "/app/word").shown

@@ -10,7 +10,7 @@ x-notes: &notes
 services:
   web:
     <<: *notes
-    ports: ["80:8080"]
+    ports: ["8080:8080"]
   worker:
     <<: *notes
     command: python3 notes.py work
