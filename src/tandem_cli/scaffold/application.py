@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import unicodedata
 from pathlib import Path
 
 # As in releases: neither tests nor what tools create.
@@ -16,7 +17,8 @@ def label(text: str, default: str, longest: int = 20) -> str:
 
     `longest`: maximum number of characters; names of services have at most 20.
     """
-    return re.sub(r"[^a-z0-9]+", "-", text.lower()).lstrip("-0123456789")[:longest].strip("-") or default
+    letters = re.sub("[\u0300-\u036f]", "", unicodedata.normalize("NFKD", text.casefold()))  # without accents
+    return re.sub(r"[^a-z0-9]+", "-", letters).lstrip("-0123456789")[:longest].strip("-") or default
 
 
 def source_files(folder: Path) -> list[Path]:

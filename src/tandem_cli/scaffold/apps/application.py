@@ -53,8 +53,13 @@ class Application(Entry):
             self.set(key, [item, *items] if first else [*items, item], both)
 
     def declared(self, role: str) -> list[Declared]:
-        """Return what the files of other platforms declare, without using it."""
-        return declared(self.signs, role)
+        """Return what the first file of another platform declares, without using it. What others repeat is used."""
+        found = declared(self.signs, role)
+        first = [one for one in found if one.place[0] == found[0].place[0]]
+        for one in found[len(first) :]:
+            if one.text in [other.text for other in first]:
+                self.use(*one.place)
+        return first
 
     def take(self, *kinds: str) -> list[Framework]:
         """Use the project's frameworks and libraries of these kinds, and return them."""

@@ -56,6 +56,9 @@ def finish(app: Application) -> Application:
             page[1] if page else "tcp",
             "a route in the code" if page else "no page for it was found",
         )
+    addons = re.sub(r"heroku-(postgresql|redis)[\w:-]*|\W", "", str(app.signs.get("app.json", "addons")))
+    if not addons and (app.get("database") or app.get("redis")):
+        app.use("app.json", "addons")
     clients = " and ".join(row.name for row in app.take("internet"))
     if not app.is_web:
         app.set("connects", ["internet"], "it answers no requests, so it is likely to send some")

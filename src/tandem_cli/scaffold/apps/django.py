@@ -170,7 +170,7 @@ def _database(app: Application, settings: Settings) -> str:
     names = {ast.unparse(key) for one in values if isinstance(one, ast.Dict) for key in one.keys if key}
     if others := ", ".join(sorted(names - {"'default'"})):
         app.todo(f"its settings have further databases: {others}. Add them to database.others, and to {FILE}")
-    if "gis.db.backends" in settings.text or "backends.mysql" in code:
+    if "gis.db.backends" in settings.text or ("backends.mysql" in code and "postgres" not in code):
         app.todo(f"its database is not plain Postgres: check DATABASES in {FILE}, and database.extensions")
     if re.search(r"DATABASE_URL|DATABASE_DSN|dj_database_url|env\.(dj_)?db", settings.text):
         if "'postgres://'" in settings.text and "'postgresql://'" not in settings.text:

@@ -76,7 +76,7 @@ python:
   - {name: Celery, kind: queue, packages: [celery], command: celery --app @MODULE@ worker}
   - {name: RQ, kind: queue, packages: [rq], command: rq worker}
   - {name: "{}", kind: queue, packages: [arq, django-q, django-q2, dramatiq, huey, procrastinate, django-background-tasks, taskiq]}
-  - {name: "the daemon {}", kind: queue, config: '(?m)^attach-daemon *= *(.*)'}
+  - {name: each attach-daemon of uwsgi.ini, kind: queue, config: '(?m)^attach-daemon'}
   - {name: RQ's connection, kind: needs redis, packages: [rq], environment: {RQ_REDIS_URL: "${REDIS_URL}"}}
   - {name: "{}", kind: needs redis, packages: [arq, channels-redis, django-rq]}
 other:
@@ -108,6 +108,7 @@ any:
   - {name: SQLite, kind: sqlite, packages: [sqlite3, better-sqlite3, "@libsql/client", aiosqlite, go-sqlite3, rusqlite, sqlite]}
   - {name: SQLite, kind: sqlite, code: 'sqlite3\.connect\(|sqlite:///(?!:memory)|node:sqlite|["/]sqlite3["'']'}
   - {name: MySQL, kind: other database, packages: [mysql, mysql2, mariadb, mysqlclient, pymysql, mysql-connector-python, mysql-connector-j, myxql]}
+  - {name: "{}", kind: other database, packages: [pyodbc, pymssql, oracledb, mssql, tedious, cassandra-driver, neo4j, clickhouse-connect]}
   - {name: MongoDB, kind: other database, packages: [mongodb, mongoose, pymongo, mongoengine, motor, mongoid, mongo-driver]}
   - {name: "{}", kind: redis, packages: [redis, ioredis, go-redis, predis, redix, jedis, valkey]}
   - {name: uploads, kind: uploads, packages: [multer, formidable, express-fileupload, "@fastify/multipart", flask-uploads, flask-reuploaded]}
@@ -116,8 +117,9 @@ any:
   - {name: "{}", kind: internet, code: '(?m)^\s*(?:import|from) (aiohttp|django\.core\.mail|httpx|pycurl|requests|smtplib)\b'}
   - name: "{}"
     kind: internet
-    packages: [nodemailer, resend, stripe, openai, got, node-fetch, next-auth, boto3, flask-mail, authlib, "@aws-sdk/client-s3", "@anthropic-ai/sdk",
-               anthropic, "@supabase/supabase-js", "@clerk/nextjs", "@neondatabase/serverless", "@vercel/postgres", "@upstash/redis", firebase-admin]
+    packages: [nodemailer, stripe, openai, got, node-fetch, next-auth, boto3, flask-mail, authlib, "@aws-sdk/client-s3", "@anthropic-ai/sdk",
+               anthropic, "@supabase/supabase-js", "@clerk/nextjs", "@neondatabase/serverless", "@vercel/postgres", "@upstash/redis", firebase-admin,
+               pika, amqplib, elasticsearch, "@elastic/elasticsearch", pymemcache, meilisearch, resend]
 
 # Projects that releases can't build, by the pattern of their manifest, with the shortest way. The first that fits counts.
 languages:

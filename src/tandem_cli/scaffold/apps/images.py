@@ -32,7 +32,11 @@ def decide(app: Application, file: str) -> Application:
         deciding.apply(app, row if app.language == "other" else row._replace(environment={}, todo=""))
     _add_folders(app, stage)
     for line in app.declared("web")[:1]:
-        processes.start(app, line.text, app.use(*line.place))
+        if not re.search("(?m)^(CMD|ENTRYPOINT) ", stage.text):
+            processes.start(app, line.text, app.use(*line.place))
+        else:  # the line may be meant for a buildpack, whose files are elsewhere
+            say = app.todo if processes.steps(app, line.text)[1:] else app.note
+            say(f"{line.place[0]}: the image's own command runs instead of  {line.text}", *line.place)
     _add_port(app, stage, file)
     processes.add_declared(app)
     if "rails" in project.packages["other"]:
@@ -71,19 +75,27 @@ def _add_rails(app: Application) -> None:
     if "pg" in app.project.packages["other"]:
         stores.postgres(app, "its Gemfile has pg", has_tls=True)
         stores.add_database(app, can_use=True, is_libpq=True)
-        production = re.split(r"\n\w", app.project.read("config/database.yml").partition("\nproduction:")[2])[
-            0
-        ]
+        production = "".join(
+            re.findall(r"(?ms)^production:(.*?)(?=^\w|\Z)", app.project.read("config/database.yml"))
+        )
         for name in re.findall(r"(?m)^  (?!primary|variables)([a-z]\w*):\s*$", production):
             app.add("database.others", name, "config/database.yml")
 
 
 def name_unused(app: Application, file: str) -> None:
-    """Say that a Dockerfile is not used. That is a TODO if the image has packages or volumes that the entry lacks."""
+    """Say that a Dockerfile is not used. That is a TODO if the image has what the entry may lack."""
     stage = read_stage(app.project.folder / file)
     names = {name: 0 for line in INSTALLED.findall(stage.text) for name in line.split()}
-    lacking = [f"the package {name}" for name in names if not USUAL.fullmatch(name)]
-    lacking += [f"the volume {name}" for name in images.stored(stage) if not app.get("volumes")]
-    more = f", but has {', '.join(lacking)}: see `packages` and `volumes`" if lacking else ""
-    say = app.todo if lacking and not app.get("static") else app.note
+    starts = (
+        re.findall(r"(?m)^(?:CMD|ENTRYPOINT) (.*\bpython.*\.py\b.*)", stage.text) if app.get("wsgi") else []
+    )
+    found = {
+        "installs {} (see `packages`)": [name for name in names if not USUAL.fullmatch(name)],
+        "keeps data in {} (see `volumes`)": [] if app.get("volumes") else images.stored(stage),
+        "starts {} (see `command`)": [
+            line for line in starts if not re.search(rf"\b({app.get('wsgi').split(':')[0]}|manage)\.py", line)
+        ],
+    }
+    more = "".join(f"; it {text.format(', '.join(items))}" for text, items in found.items() if items)
+    say = app.todo if more and not app.get("static") else app.note
     say(f"{file} is not used{more}. To use it, name it in --app", "manifest", file)

@@ -8,7 +8,7 @@ files:
   Staticfile: {root: root, harmless: index_fallback}
   app.json:
     {release: 'scripts.dokku.(?:pre|post)deploy', timer: '(cron).\d+.command', value: 'env.(\w+)(?:\.value)?', generated: 'env.(\w+).generator',
-     harmless: 'name|description|keywords|website|repository|logo|image|stack|success_url|(env|expo|formation|environments|addons|healthchecks)\b.*'}
+     harmless: 'name|description|keywords|website|repository|logo|image|stack|success_url|(env|expo|formation|environments|healthchecks)\b.*'}
   heroku.yml: {web: run.web, release: release.command, process: 'run.(\w+)(?:.command)?', harmless: 'build.docker.web|setup.addons.*|.*\.image'}
   fly.toml:
     {web: 'processes.(?:app|web)', release: deploy.release_command, process: 'processes.([\w-]+)', value: 'env.(\w+)', volume: 'mounts(?:.\d+)?.destination',

@@ -68,7 +68,7 @@ def _check_programs(app: Application, given: list[str]) -> None:
         names = {program, f"{program}-cli", f"@{program}js/cli", f"@{program}/cli"}
         if names & section(package, "dependencies").keys():
             continue
-        if program in TOOLS or program.startswith("pm2"):
+        if program in TOOLS or re.match(r"pm2|/(?!usr/|bin/)", program):
             app.todo(
                 f"a running release has no {program}: write the commands without it, or use a Dockerfile"
             )
@@ -118,9 +118,8 @@ def _add_part(app: Application, line: Declared) -> None:
 
 def finish(app: Application) -> None:
     """Add the migrations of the project's tool, and name the workers that it may lack."""
-    commands = " ".join(
-        " ".join(one.keys.get("command", ())) for one in (app, *(part for _, part in app.parts))
-    )
+    entries = [app, *(part for _, part in app.parts)]
+    commands = " ".join(word for entry in entries for word in entry.keys.get("command", ()))
     for row in app.take("migrations")[:1]:
         target = re.search(r"\b[a-zA-Z_][\w.]*:[a-zA-Z_]\w*(\(\))?|$", app.get("wsgi") or commands)
         command = row.command.replace("@WSGI@", shlex.quote(target[0] if target and target[0] else "app"))
@@ -136,16 +135,12 @@ def finish(app: Application) -> None:
     for name in app.signs.names("script"):
         if all(step in commands for step in steps(app, app.project.scripts[name])):
             app.use("script", name)
-    if (rows := app.take("queue")) and app.is_web and not app.parts:
-        files = [name for name in app.project.trees if "celery" in app.project.sources[name].lower()]
-        file = min(
-            files,
-            key=lambda name: ("celery" not in name, "Celery(" not in app.project.sources[name]),
-            default="",
-        )
+    has_worker = not app.is_web or any(not part.keys.keys() & {"run_on", "schedule"} for part in entries[1:])
+    if (rows := app.take("queue")) and not has_worker:
+        files = [
+            name for name, text in app.project.sources.items() if re.search(r"\bCelery\(|import celery", text)
+        ]
+        file = min(files, key=lambda name: "celery" not in name, default="MODULE")
         module = re.sub(rf"^(src|{app.get('working_dir')})/|(/__init__)?\.py$", "", file).replace("/", ".")
-        words = ", ".join((rows[0].command or "PROGRAM").replace("@MODULE@", module).split())
-        names = " and ".join(row.name for row in rows)
-        app.todo(
-            f"it uses {names}. For a worker, add an entry with  part_of: {SERVICE}  and  command: [{words}]"
-        )
+        command = f"command: [{', '.join(rows[0].command.replace('@MODULE@', module).split()) or '...'}]"
+        app.todo(f"{rows[0].name} needs a worker: add an entry with  part_of: {SERVICE}  and  {command}")

@@ -31,10 +31,12 @@ LEFT_OUT = re.compile(
 )
 SOURCE = re.compile(
     r"(?!tests?[_.]|conftest|\d|.*[._](test|spec|min|d)\.|(playwright|vitest|jest|cypress)\.|dev\.exs)"
-    r"(.*\.([cm]?[jt]sx?|astro|svelte|vue|prisma|py|go|rb|php|exs?|rs|java|kt|cs)|(application|database)\.\w+)"
+    r"(.*\.([cm]?[jt]sx?|astro|svelte|vue|prisma|py|go|rb|php|exs?|rs|java|kt|cs)|(application|database)\.\w+|www)"
 )
 # Production does not run these.
-OF_TOOLS = re.compile(r"(scripts|tools|bin|extra)/|.*(settings[/_.](dev|local|test|ci)|(dev|test)_settings)")
+OF_TOOLS = re.compile(
+    r"(scripts|tools|extra|docker)/|.*(settings[/_.](dev|local|test|ci)|(dev|test)_settings)"
+)
 LONGEST = 300_000  # bytes; longer source files are generated
 CONFIGS = ("*.config.*", "uwsgi.ini", "*/uwsgi.ini")
 EXAMPLE = re.compile(r"\.?(env[.-](example|sample|template|dist)|(example|sample)\.env)")

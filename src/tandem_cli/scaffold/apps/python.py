@@ -15,7 +15,7 @@ from tandem_cli.scaffold.application import label
 from tandem_cli.scaffold.apps import deciding, django, node, node_locks, processes, shell, stores, variables
 from tandem_cli.scaffold.apps.application import NO_COMMAND, Application
 from tandem_cli.scaffold.apps.project import NotLocked, NotReady, python_requirements
-from tandem_cli.scaffold.apps.python_code import Code, calls
+from tandem_cli.scaffold.apps.python_code import Code, calls, skipped_calls
 from tandem_cli.scaffold.signs import describe
 
 # Longer than a proxy keeps an idle connection; and streams end before systemd kills the process.
@@ -98,6 +98,8 @@ def _add_bundler(app: Application) -> None:
     else:
         app.set("node", *node_locks.version(app.project))
         node.add_build(app, tool)
+    if (row := node.framework(app.project)) and row.kind == "server":
+        app.todo(f"package.json has {row.name}, whose server is not started. It needs an entry of its own")
 
 
 def describe_code(app: Application, code: Code, scripts: dict[str, str]) -> list[str]:
@@ -198,6 +200,10 @@ def _serve(app: Application, code: Code) -> None:
     ]
     target, is_asgi = (fitting or code.servers)[0]
     module, source = code.modules[target.partition(":")[0]], f"the application in {target.partition(':')[0]}"
+    if skipped := ", ".join(skipped_calls(module)):
+        app.todo(
+            f"a server imports {target.partition(':')[0]}, so what it calls only as a script never runs: {skipped}"
+        )
     if "gevent" in packages and "patch_all" in calls(module):
         processes.start(app, f"gunicorn '{target}' --worker-class gevent {SERVERS['gunicorn']}", source)
     elif not is_asgi:

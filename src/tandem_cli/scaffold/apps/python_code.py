@@ -18,6 +18,9 @@ ASGI |= {"FastHTML", "Sanic", "fast_app"}
 ATTRIBUTES = ("app", "application")
 ENTRY_MODULES = ("wsgi", "asgi")
 LIKELY_MODULES = (*ENTRY_MODULES, "app", "main", "application", "api", "server")
+OF_START = re.compile(
+    r"run\w*|serve\w*|\w*_app|app_context|get\w*|int|bool|lower|print|info|basicConfig|\w*[aA]rg\w*"
+)
 SETTINGS = re.compile(r"DJANGO_SETTINGS_MODULE'(?:, |\] = )'([\w.]+)'")
 OF_TOOLS = re.compile(r"celery|worker|tasks|^manage$|^(scripts|tools|migrations)\.")
 
@@ -98,6 +101,12 @@ def rank(module: str, attribute: str, is_factory: bool = False) -> tuple[bool, b
     order = LIKELY_MODULES.index(last) if last in LIKELY_MODULES else len(LIKELY_MODULES)
     is_unusual = not is_factory and attribute not in ATTRIBUTES and last not in ENTRY_MODULES
     return bool(OF_TOOLS.search(module)), is_unusual, is_factory, order, module.count(".")
+
+
+def skipped_calls(module: ast.Module) -> list[str]:
+    """Return what a module calls only as a script, beside its server and the functions that read its settings."""
+    guards = (node for node in module.body if isinstance(node, ast.If) and "__name__" in ast.dump(node.test))
+    return sorted(name for node in guards for name in calls(node) if not OF_START.fullmatch(name))
 
 
 def statements(body: Iterable[ast.AST]) -> Iterator[ast.AST]:

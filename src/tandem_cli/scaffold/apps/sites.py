@@ -14,6 +14,10 @@ from tandem_cli.scaffold.apps.application import Application
 from tandem_cli.scaffold.apps.project import NotReady
 
 COPIED = ("public/", "static/")  # bundlers publish these folders as they are
+REDIRECTS = ("netlify.toml", "vercel.json", "_redirects", "public/_redirects")
+FALLBACK = re.compile(
+    r"(/\*\s+)?/index\.html(\s+200)?"
+)  # the target of all addresses of a single-page application
 OUTPUT = re.compile(r"""\b(?:outDir|distDir|buildDirectory)["']?\s*:\s*["'](?:\./)?([^"']*?)/?["']""")
 
 
@@ -41,6 +45,9 @@ def decide(app: Application, folder: Path, generator: str = "") -> Application:
             step in project.scripts.get("build", "") or re.search("serve|dev|start", step) for step in rest
         ):
             app.note(f"{line.place[0]}: a site needs no  {line.text}", *line.place)
+    for place in (place for file in REDIRECTS for place in app.signs.places(file) or [(file,)]):
+        if FALLBACK.fullmatch(str(app.signs.get(*place) or project.read(place[0])).strip()):
+            app.note(f"{place[0]}: unknown addresses get index.html here, too", *place[:-1] or place)
     code = project.glob("api/*.[jt]s", "functions/*.[jt]s", "server/*.[jt]s", "server.[jt]s", "server/api")
     if code := [*code, *(row.name for row in app.take("postgres", "sqlite", "other database"))]:
         app.todo(f"it has {code[0]}, but a site runs no code. If it needs a server, write a script `start`")

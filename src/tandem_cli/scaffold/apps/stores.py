@@ -35,11 +35,8 @@ def add_database(app: Application, can_use: bool = False, scheme: str = "", is_l
     code = "\n".join(map(app.project.read, {read.file: 0 for one in found + switches for read in one.reads}))
     is_named, has = re.search("(?i)postgres|pgsql", code), app.project.frameworks
     is_only = urls or not has(app.language, "sqlite", "other database")
-    can_use |= (
-        bool(is_named or is_only)
-        if has(app.language, "postgres")
-        else bool(is_named and app.language == "other")
-    )
+    has_client = has(app.language, "postgres")
+    can_use |= bool(is_named or is_only if has_client else is_named and app.language == "other")
     if not found or not can_use:
         return
     postgres(app, f"{found[0].reads[0].file} reads its address", is_libpq and not scheme)
@@ -53,7 +50,7 @@ def add_database(app: Application, can_use: bool = False, scheme: str = "", is_l
     for one in switches:
         named = POSTGRES.findall(f"'{one.values}' {code}")[:1]
         is_django = "django.db" in one.values or (not named and "django.db" in code)
-        give(app, one, "django.db.backends.postgresql" if is_django else "".join(named))
+        give(app, one, "django.db.backends.postgresql" if is_django else [*named, "postgres"][0])
         if not is_django and (not named or (app.language == "other" and named[0] not in one.values)):
             app.todo(f"{one.name} must choose Postgres, and the program needs a driver for it")
 
@@ -68,7 +65,7 @@ def postgres(app: Application, source: str, has_tls: bool) -> None:
 def add_redis(app: Application) -> None:
     """Add Redis and the broker, if the code has a client and reads their addresses."""
     needs, clients, values = app.take("needs redis"), app.project.frameworks(app.language, "redis"), []
-    for one in like(app, "(?!.*(UPSTASH|TEST|SENTINEL)).*") if needs or clients else ():
+    for one in like(app, "(?!.*(UPSTASH|TEST|SENTINEL|TLS)).*") if needs or clients else ():
         default = re.findall(r"(?m)^redis://[^/]*(/[1-9]\d*)?(?:/0?)?$", one.values)
         part = re.findall(r"REDIS(?:_\w+)?_(HOST|PASSWORD|PORT|UR[LI])$", one.name)
         if default or part or one.short.startswith("CELERY_BROKER_URL"):
@@ -82,11 +79,10 @@ def add_redis(app: Application) -> None:
         for one in like(app, "REDIS_ENABLED|USE_REDIS"):
             give(app, one, "true")
     is_fixed = clients and re.search(r"redis://(localhost|127\.0)", app.project.text)
-    if not re.search("URL|PASS", str(values)) and (
-        values or is_fixed or any(not row.environment for row in needs)
-    ):
+    is_used = values or is_fixed or any(not row.environment for row in needs)
+    if is_used and not re.search("URL|PASS", str(values)):
         app.todo(
-            "it uses Redis, but no variable for the address was found. With  redis: true  let it read REDIS_URL"
+            "no variable for the address of its Redis was found: with  redis: true  let it read REDIS_URL"
         )
     if app.signs.get("variable", "BROKER_URL") and not app.signs.is_used("variable", "BROKER_URL"):
         app.set("broker", "own", "the code reads BROKER_URL")
@@ -128,31 +124,30 @@ def add_folders(app: Application) -> None:
 
 def finish(app: Application) -> None:
     """Name the data for which there is no place, and let the service create its tables if nothing else does."""
-    has_postgres, sqlite = app.get("database.local_port"), app.take("sqlite")
-    volumes = ", ".join(one.split(":")[1] for one in app.get("volumes") or ())
-    where = f"use {volumes}" if volumes else f'add  volumes: ["/srv/{SERVICE}/data:FOLDER:rw,backup"]'
-    if sqlite and not has_postgres:
-        app.todo(f"it uses SQLite, and only volumes keep files: {where}")
-    if written := " and ".join(row.name for row in app.take("uploads")):
-        (app.note if volumes else app.todo)(
-            f"it has {written}, but releases are read-only. To keep files, {where}"
-        )
-    if "uploads" in written:
+    has_postgres, volumes = app.get("database.local_port"), app.get("volumes") or ()
+    sqlite, others = app.take("sqlite")[:1], app.take("other database", "postgres")
+    files = [*([] if has_postgres else sqlite), *app.take("uploads")]
+    where = (
+        ", ".join(one.split(":")[1] for one in volumes)
+        or f'volumes: ["/srv/{SERVICE}/data:FOLDER:rw,backup"]'
+    )
+    if names := ", ".join(row.name for row in files):
+        say = app.note if volumes and (has_postgres or not sqlite) else app.todo
+        say(f"it has {names}. Releases are read-only, so its files belong into  {where}")
+    if "uploads" in names:
         app.note("requests can have 1 MiB. For larger uploads, add  requests: {max_size: 100M}")
-    rows = [
-        row for row in app.take("postgres", "other database") if not has_postgres or row.kind != "postgres"
+    unused = [
+        row
+        for row in (*sqlite, *others)
+        if row not in files and not (has_postgres and row.kind == "postgres")
     ]
-    if names := ", ".join(row.name for row in rows):
-        fix = (
-            "Postgres needs `database` and DATABASE_URL; another server runs elsewhere, and needs `connects`"
-        )
-        (app.note if has_postgres or sqlite else app.todo)(f"these clients get no server: {names}. {fix}")
+    if names := ", ".join(row.name for row in unused):
+        say = app.note if has_postgres or sqlite else app.todo
+        say(f"these clients get no database: {names}. For Postgres see `database`, for others `connects`")
     if has_postgres and (CREATES.search(app.project.text) or not app.get("database.migrate")):
         app.set("database.as_owner", True, "it may create its tables when it starts")
     schemas = app.project.glob("migrations", "*/migrations", "schema.sql", "*/schema.sql")
     if has_postgres and schemas and not app.get("database.migrate"):
-        app.todo(
-            f"unless it applies {schemas[0]} when it starts, add the command for that as database.migrate"
-        )
-    for _, part in app.parts if ":/" in str(app.get("volumes")) else ():
+        app.todo(f"unless it applies {schemas[0]} when it starts, write that command as database.migrate")
+    for _, part in app.parts if ":/" in str(volumes) else ():
         part.set("same_user", True, "it shares the volumes")

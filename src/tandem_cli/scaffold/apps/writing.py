@@ -30,7 +30,7 @@ def new_entry(
         Entry(),
         "" if hostname == public else hostname,
     )
-    main.set(app.source, os.path.relpath(app.path, folder), "--app")
+    main.set(app.source, os.path.relpath(app.path, folder), "")
     if not app.get("static"):
         main.set("hosts", "app", "the group of hosts that run it")
     todos = _place(main, app, name, services, hostname) if app.is_web or app.get("static") else []

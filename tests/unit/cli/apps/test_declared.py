@@ -88,6 +88,22 @@ def test_the_files_of_dokku(read):
     assert found.entries["my-shop-cron"]["schedule"] == "*-*-* 03:00:00"
 
 
+def test_of_two_platforms_the_first_counts(read):
+    other = {"deploy": {"startCommand": "node server.js", "preDeployCommand": "node b.js"}}
+    found = read(
+        NODE, {"Procfile": "web: node server.js\nrelease: node a.js", "railway.json": json.dumps(other)}
+    )
+    found.has(database={"migrate": ["node", "a.js"]}).asks(
+        "railway.json is not translated: deploy.preDeployCommand"
+    )
+
+
+def test_a_site_keeps_the_fallback_and_names_other_redirects(read):
+    netlify = "[[redirects]]\nfrom = '/*'\nto = '/index.html'\n"
+    read(SITE, {"netlify.toml": netlify, "public/_redirects": "/*  /index.html 200\n"}).asks()
+    read({"netlify.toml": netlify + "[[redirects]]\nto = '/new'"}).asks("redirects.1.to")
+
+
 def test_the_file_of_fly(read):
     text = "app = 'a'\n[env]\nPORT = 8080\nMODE = 'a'\n[processes]\napp = 'node a.js'\njobs = 'node b.js'\n"
     found = read(NODE, {"fly.toml": text + "[[mounts]]\ndestination = '/data'"}).asks()
@@ -141,7 +157,7 @@ def test_uploads_need_a_volume(read):
 
 def test_each_key_says_where_it_comes_from(read):
     found = read(PYTHON, {"Procfile": "web: gunicorn app:app\nclock: A=b python a.py\nrelease: python b.py"})
-    assert all("  # " in line or line.endswith(":") for line in found.text.splitlines())
+    assert all("  # " in line or line.endswith(":") for line in found.text.splitlines()[2:])
 
 
 def word(chance):

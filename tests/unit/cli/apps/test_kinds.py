@@ -96,6 +96,15 @@ def test_any_dockerfile(read):
     read({"Dockerfile": "FROM a"}).asks("no EXPOSE")
 
 
+def test_the_command_of_an_image_wins_over_that_for_a_buildpack(read):
+    read({"Dockerfile": "FROM a\nEXPOSE 80\nCMD b", "Procfile": "web: bin/b -p $PORT"}).has(
+        command=None
+    ).asks()
+    read({"Dockerfile": "FROM a\nEXPOSE 80"}).has(
+        container_port=None, command=["sh", "-c", "exec bin/b -p ${PORT}"]
+    )
+
+
 def test_python_is_packed_without_its_dockerfile(read):
     found = (
         read({"app.py": FLASK, "Dockerfile": "FROM python\nEXPOSE 80"}, locked("flask"))
@@ -121,3 +130,4 @@ def test_a_jar(read):
 
 def test_names_keep_their_digits():
     assert [label(name, "x") for name in ("shop1", "shop2", "2nd shop")] == ["shop1", "shop2", "nd-shop"]
+    assert label("Büro", "x") == "buro"

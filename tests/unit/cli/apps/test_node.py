@@ -29,6 +29,7 @@ PG = {"db.js": "postgres(process.env.DATABASE_URL)"}
         (npm("nuxt", scripts={"build": "nuxt build", "start": "nuxt dev"}), "node .output/server/index.mjs"),
         (SVELTE | {"vite.config.ts": "import adapter from '@sveltejs/adapter-node'"}, "node build"),
         (npm("astro", "@astrojs/node", scripts={"build": "astro build"}), "node dist/server/entry.mjs"),
+        (npm("express", scripts={"start": "node ./bin/www"}) | {"bin/www": SERVER}, "node ./bin/www"),
         (ROUTER, "react-router-serve a"),
         (
             npm("@nestjs/core", scripts={"start": "nest start", "start:prod": "node dist/main"}) | APP,
@@ -76,7 +77,7 @@ def test_sites(read, files):
         ({"package.json": "{}", "pnpm-lock.yaml": "lockfileVersion: '6.0'"} | APP, "pnpm@9"),
         (
             npm() | APP | {"Dockerfile": "FROM node\nRUN apt-get install -y curl ffmpeg"},
-            "has the package ffmpeg:",
+            "it installs ffmpeg (see",
         ),
     ],
 )

@@ -147,6 +147,13 @@ def test_pages_are_built_with_npm_or_named(read):
     read({"pnpm-lock.yaml": ""}).has(node=20, build={"commands": [["pnpm", "run", "build"]]}).asks()
 
 
+def test_what_gunicorn_would_skip_is_named(read):
+    read(
+        {"app.py": FLASK + "if __name__ == '__main__':\n    init_db()\n    app.run()"}, locked("flask")
+    ).asks("init_db")
+    read({"app.py": FLASK, "Dockerfile": 'FROM python\nCMD ["python", "start.py"]'}).asks("start.py")
+
+
 def test_a_front_end_in_a_folder_is_named(read):
     read({"app.py": FLASK, "ui/package.json": "{}"}, locked("flask")).asks("--app: ui")
 
