@@ -16,8 +16,10 @@ from ..node import assets
 from ..node.node_projects import PNPM_LOCK, NodeProject
 
 # Where site generators and bundlers write, the likeliest first.
-OUTPUTS = ("dist", "build", "out", "_site", "public", "www")
-OUTPUTS += ("build/client", ".output/public", ".vitepress/dist", "docs/.vitepress/dist")
+OUTPUTS = (
+    *("dist", "build", "out", "_site", "public", "www"),
+    *("build/client", ".output/public", ".vitepress/dist", "docs/.vitepress/dist"),
+)
 
 
 class SiteError(Exception):

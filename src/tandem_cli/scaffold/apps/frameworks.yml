@@ -13,16 +13,17 @@ node:
   - {name: Nuxt with generate, kind: site, packages: [nuxt], config: 'nux[ti] generate|preset:\s*.(static|github.pages)'}
   - {name: Nuxt, kind: server, packages: [nuxt], command: node .output/server/index.mjs, environment: &local {HOST: 127.0.0.1}}
   - {name: SvelteKit with adapter-static, kind: site, packages: ["@sveltejs/kit"], config: "@sveltejs/adapter-static"}
-  - &svelte
-    name: SvelteKit
+  - name: SvelteKit
     kind: server
     packages: ["@sveltejs/kit"]
     config: "@sveltejs/adapter-node"
     command: node build
-    environment: {HOST: 127.0.0.1, ORIGIN: "https://@PUBLIC_NAME@", BODY_SIZE_LIMIT: Infinity}
-  - {<<: *svelte, name: SvelteKit without adapter-node, config: "", todo: "to build a server, run in the project: npx sv add sveltekit-adapter=adapter:node"}
-  - &astro {name: Astro, kind: server, packages: ["@astrojs/node"], command: node dist/server/entry.mjs, environment: *local}
-  - {<<: *astro, name: Astro with an adapter, packages: [astro], config: 'adapter:', todo: "for Node.js, run in the project: npx astro add node"}
+    environment: &svelte {HOST: 127.0.0.1, ORIGIN: "https://@PUBLIC_NAME@", BODY_SIZE_LIMIT: Infinity}
+  - {name: SvelteKit without adapter-node, kind: server, packages: ["@sveltejs/kit"], command: node build, environment: *svelte,
+     todo: "to build a server, run in the project: npx sv add sveltekit-adapter=adapter:node"}
+  - {name: Astro, kind: server, packages: ["@astrojs/node"], command: node dist/server/entry.mjs, environment: *local}
+  - {name: Astro with an adapter, kind: server, packages: [astro], config: 'adapter:', command: node dist/server/entry.mjs, environment: *local,
+     todo: "for Node.js, run in the project: npx astro add node"}
   - {name: Astro without an adapter, kind: site, packages: [astro]}
   - {name: React Router without ssr, kind: site, packages: ["@react-router/dev", "@remix-run/dev"], config: 'ssr:\s*false'}
   - {name: React Router, kind: server, packages: ["@react-router/serve"], command: react-router-serve build/server/index.js, environment: *local}
@@ -31,11 +32,9 @@ node:
   - {name: Nest, kind: server, packages: ["@nestjs/core"], command: node dist/main}
   - {name: AdonisJS, kind: server, packages: ["@adonisjs/core"], command: node build/bin/server.js, environment: *local}
   - {name: Strapi, kind: server, packages: ["@strapi/strapi"], command: strapi start, environment: *local, data: [public/uploads]}
-  - &nitro {name: Nitro, kind: server, packages: [nitro, nitropack, vinxi], command: node .output/server/index.mjs, environment: *local}
-  - <<: *nitro
-    name: TanStack Start
-    packages: ["@tanstack/react-start", "@tanstack/solid-start"]
-    todo: "only with Nitro its build writes a server: install the package nitro, and add nitro() of nitro/vite to the plugins"
+  - {name: Nitro, kind: server, packages: [nitro, nitropack, vinxi], command: node .output/server/index.mjs, environment: *local}
+  - {name: TanStack Start, kind: server, packages: ["@tanstack/react-start"], command: node .output/server/index.mjs, environment: *local,
+     todo: "only with Nitro its build writes a server: install the package nitro, and add nitro() of nitro/vite to the plugins"}
   - {name: Angular with ssr, kind: server, packages: ["@angular/ssr"]}
   - {name: "{}", kind: server, packages: [express, fastify, koa, hono, "@hapi/hapi", restify, polka, vike, "@builder.io/qwik-city"]}
   - {name: Vite, kind: site, packages: [vite], files: [index.html]}
@@ -50,8 +49,8 @@ node:
     packages: ["@cloudflare/vite-plugin", "@opennextjs/cloudflare", "@cloudflare/workers-types"]
     todo: its code may need Cloudflare's runtime and stores, which Node.js lacks
   - {name: Nitro's preset, packages: [nuxt, nitro, nitropack], config: 'preset:\s*.(?!node|static|github)', todo: "remove it, or choose node-server"}
-  - {name: Auth.js, packages: [next-auth, "@auth/sveltekit"], environment: {NEXTAUTH_URL: "https://@PUBLIC_NAME@", AUTH_TRUST_HOST: "true",
-     AUTH_SECRET: "${secret:auth_secret}", NEXTAUTH_SECRET: "${secret:auth_secret}"}}
+  - {name: Auth.js, packages: [next-auth, "@auth/sveltekit"],
+     environment: {NEXTAUTH_URL: "https://@PUBLIC_NAME@", AUTH_TRUST_HOST: "true", AUTH_SECRET: "${secret:auth_secret}", NEXTAUTH_SECRET: "${secret:auth_secret}"}}
   - {name: fonts of Google, kind: download, code: next/font/google}
   - {name: fonts for Nuxt, kind: download, packages: ["@nuxt/fonts", "@nuxt/ui", "@nuxtjs/google-fonts"]}
   - {name: Prisma's engines, kind: download, packages: [prisma], build: prisma generate}
@@ -61,7 +60,8 @@ node:
   - {name: Prisma's migrations, kind: migrations, packages: [prisma], files: [prisma/migrations], command: prisma migrate deploy}
   - {name: Prisma's schema, kind: migrations, packages: [prisma], command: prisma db push}
   - {name: Drizzle's migrations, kind: migrations, packages: [drizzle-kit], files: ["*/meta/*", "*/*/meta/*", "*/*/*/meta/*"], command: drizzle-kit migrate}
-  - {name: Drizzle, kind: migrations, packages: [drizzle-kit], command: drizzle-kit migrate, todo: "Drizzle has no migrations yet. Write them: npx drizzle-kit generate"}
+  - {name: Drizzle, kind: migrations, packages: [drizzle-kit], command: drizzle-kit migrate,
+     todo: "Drizzle has no migrations yet. Write them: npx drizzle-kit generate"}
   - {name: knexfile, kind: migrations, packages: [knex], files: [knexfile.*], command: "knex migrate:latest"}
   - {name: Sequelize, kind: migrations, packages: [sequelize-cli], command: "sequelize db:migrate"}
   - {name: "{}", kind: needs redis, packages: [bull, bullmq, connect-redis]}
@@ -93,7 +93,8 @@ other:
   - {name: Rails' migrations, kind: migrations, packages: [rails], command: "./bin/rails db:prepare"}
   - {name: Laravel's migrations, kind: migrations, files: [artisan], command: php artisan migrate --force}
   - {name: Phoenix' migrations, kind: migrations, files: [rel/overlays/bin/migrate], command: /app/bin/migrate}
-  - {name: Rails' credentials, files: [config/credentials.yml.enc], todo: "if it reads them, add the secret {name: master_key, kind: provided} as RAILS_MASTER_KEY"}
+  - {name: Rails' credentials, files: [config/credentials.yml.enc],
+     todo: "if it reads them, add the secret {name: master_key, kind: provided} as RAILS_MASTER_KEY"}
   - {name: Sidekiq, kind: queue, packages: [sidekiq], command: bundle exec sidekiq}
   - {name: Solid Queue, packages: [solid_queue], environment: {SOLID_QUEUE_IN_PUMA: "true"}}
   - {name: Laravel's jobs, kind: queue, files: [app/Jobs], command: "php artisan queue:work"}
@@ -122,9 +123,10 @@ any:
                pika, amqplib, elasticsearch, "@elastic/elasticsearch", pymemcache, meilisearch, resend]
 
 # Projects that releases can't build, by the pattern of their manifest, with the shortest way. The first that fits counts.
+# `site`: it builds only pages, so it can be the documentation of another project.
 languages:
-  - {name: Jekyll, manifest: _config.yml, way: "Run  bundle exec jekyll build  there, and name @FOLDER@/_site instead"}
-  - {name: Hugo, manifest: hugo.*, way: "Run  hugo  there, and name @FOLDER@/public instead"}
+  - {name: Jekyll, manifest: _config.yml, site: true, way: "Run  bundle exec jekyll build  there, and name @FOLDER@/_site instead"}
+  - {name: Hugo, manifest: hugo.*, site: true, way: "Run  hugo  there, and name @FOLDER@/public instead"}
   - {name: Ruby on Rails, manifest: bin/rails, way: "Create a Dockerfile: cd @FOLDER@ && bundle add dockerfile-rails && bin/rails generate dockerfile"}
   - name: Ruby
     manifest: Gemfile
@@ -150,4 +152,4 @@ languages:
       RUN mix local.hex --force && mix deps.get && mix release --path /release\nCMD exec $(ls /release/bin/* | head -n 1) start"
   - {name: Rust, manifest: Cargo.toml, way: "Run  cargo build --release  there, on Linux, and name the program in @FOLDER@/target/release instead"}
   - {name: Go, manifest: go.mod, way: "Build it: GOOS=linux GOARCH=amd64 CGO_ENABLED=0 go build -C @FOLDER@ -o @GO_NAME@ @GO_MAIN@"}
-  - {name: MkDocs, manifest: mkdocs.yml, way: "Run  mkdocs build  there, and name @FOLDER@/site instead"}
+  - {name: MkDocs, manifest: mkdocs.yml, site: true, way: "Run  mkdocs build  there, and name @FOLDER@/site instead"}

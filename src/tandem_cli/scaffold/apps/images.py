@@ -12,8 +12,8 @@ from tandem_cli.scaffold.dockerfile import Stage, read_stage
 INSTALLED = re.compile(r"(?:apt-get|apt|apk|dnf|yum)\b[^&;\n]*? (?:install|add) ([^&;\n]*)")
 # Hosts have these, or releases don't need them.
 USUAL = re.compile(
-    r"\W.*|bash|build-\w+|ca-cert.*|curl|dumb-init|g\+\+|gcc|git|lib(c6|pq|ffi|ssl).*|make|openssl|pkg.*|python3?|tini"
-    r"|tzdata|wget|.*-dev"
+    r"\W.*|bash|build-\w+|ca-cert.*|curl|dumb-init|g\+\+|gcc|git|make|openssl|pkg.*|python3?|tini"
+    r"|lib(c6|ffi|jpeg|mariadb|pq|ssl|webp).*|zlib.*|tzdata|wget|.*-dev"
 )
 
 

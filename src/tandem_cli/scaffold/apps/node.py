@@ -85,7 +85,8 @@ def decide(project: Project) -> Application:
     app = Application(project=project, name=name, path=project.root, language="node")
     app.use("manifest", "package.json")
     is_bot = "worker" in [one.kind for one in app.take("server", "site", "worker")] or app.declared("process")
-    is_plain = not row and "build" not in project.scripts and project.glob("index.html")
+    has_page = project.glob("index.html") and ".listen(" not in project.text
+    is_plain = has_page and not row and "build" not in project.scripts
     if OF_FILES.match(last) and (is_plain or (row and row.kind == "site")):
         return sites.decide(app, project.folder, row.name if row else "")
     tool = node_locks.package_manager(project)

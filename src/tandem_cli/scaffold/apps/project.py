@@ -45,7 +45,7 @@ DOCKERFILES = ("Dockerfile", "Containerfile", "Dockerfile.prod*", "docker/Docker
 LOCKS = (*layout.NODE_LOCKS, *layout.OTHER_LOCKS)
 INNER = ("package.json", "pyproject.toml", "requirements.txt", "manage.py", "go.mod", "Gemfile", "*.csproj")
 SCRIPTS = re.compile(r"poststart|heroku-\w+|(start:|prod:)?(workers?|cron|queue|scheduler)(:start|:prod)?")
-DATA = r"(?:[\w-]+/)?(?:data|uploads?|storage|instance|logs)"
+DATA = r"(?!public/storage)(?:[\w-]+/)?(?:data|uploads?|storage|instance|logs)"  # the first is a link
 
 
 class NotReady(Exception):
@@ -102,7 +102,8 @@ def collect(folder: Path) -> Project:
     above = () if any((folder / name).exists() for name in LOCKS) else folder.resolve().parents
     project = Project(folder, next(filter(is_workspace, above), folder), read_package(folder))
     _read_sources(project)
-    others = project.glob(*(language["manifest"] for language in tables.table("frameworks")["languages"]))
+    languages = tables.table("frameworks")["languages"]
+    others = project.glob(*(one["manifest"] for one in languages))
     inner = project.glob(*(f"{depth}{name}" for depth in ("*/", "*/*/") for name in INNER))
     names = {
         "manifest": [*project.glob(*layout.PYTHON_FILES, "package.json", *DOCKERFILES, *COMPOSE), *others],
@@ -116,7 +117,8 @@ def collect(folder: Path) -> Project:
     for read in _variables(project):
         place = ("variable", read.name)
         project.signs.collect([*project.signs.get(*place, default=[]), read], *place)
-    words = re.findall(r"[\w.-]+", re.sub(r"(?m)^\s*#.*", "", "\n".join(map(project.read, others)).lower()))
+    texts = map(project.read, project.glob(*(one["manifest"] for one in languages if "site" not in one)))
+    words = re.findall(r"[\w.-]+", re.sub(r"(?m)^\s*#.*", "", "\n".join(texts).lower()))
     of_node = section(project.package, "dependencies") | section(project.package, "devDependencies")
     project.packages = {
         "other": dict.fromkeys(words, ""),

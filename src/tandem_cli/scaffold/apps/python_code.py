@@ -19,7 +19,7 @@ ATTRIBUTES = ("app", "application")
 ENTRY_MODULES = ("wsgi", "asgi")
 LIKELY_MODULES = (*ENTRY_MODULES, "app", "main", "application", "api", "server")
 OF_START = re.compile(
-    r"run\w*|serve\w*|\w*_app|app_context|get\w*|int|bool|lower|print|info|basicConfig|\w*[aA]rg\w*"
+    r"run\w*|serve\w*|\w*_app|app_context|get\w*|int|bool|lower|print|exit|info|basicConfig|\w*[aA]rg\w*"
 )
 SETTINGS = re.compile(r"DJANGO_SETTINGS_MODULE'(?:, |\] = )'([\w.]+)'")
 OF_TOOLS = re.compile(r"celery|worker|tasks|^manage$|^(scripts|tools|migrations)\.")

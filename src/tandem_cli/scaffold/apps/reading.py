@@ -71,7 +71,7 @@ def _decide(app: Application, groups: Sequence[str] | None) -> Application:
     other: dict[str, str] = next(
         (one for one in table("frameworks")["languages"] if project.glob(one["manifest"])), {}
     )
-    is_tool = other.get("name") in (None, "Jekyll", "Hugo", "MkDocs")
+    is_tool = not other or "site" in other
     lines = " ".join(line.text for line in (*app.declared("web"), *app.declared("process")))
     is_started = re.search(rf"\b(python3?|celery|{'|'.join(python.SERVERS)}) ", lines)
     if is_python and (code.servers or is_started or project.frameworks("python", "server")):
@@ -82,7 +82,8 @@ def _decide(app: Application, groups: Sequence[str] | None) -> Application:
         return _decide_node(app, dockerfile, groups)
     if other.get("name") == "Go" and (program := programs.of_go(project)):
         return _closed(programs.decide(project, program))
-    root = Path(project.folder, *(one.text for one in app.declared("root") if app.use(*one.place)))
+    named = (one for one in app.declared("root") if re.fullmatch(r"\w[\w/-]*", one.text))
+    root = Path(project.folder, *(one.text for one in named if app.use(*one.place)))
     if (
         not (other or is_python)
         and (root / "index.html").is_file()

@@ -64,7 +64,7 @@ def _check_build(app: Application, tool: str) -> None:
     if found := re.search(r"\b(yarn|bunx?)\s", app.project.scripts["build"]):
         app.todo(f"builds have no {found[1]}: write {tool} instead in the scripts of the build")
     needed = [one.name for one in variables.like(app, ".*") if one.is_needed or "localhost" in one.default]
-    if needed and not app.project.glob(".env.production"):
-        app.todo(
-            f"its build gets variables from the project's .env.production; write there {', '.join(needed)}"
-        )
+    own = app.project.read(".env") + app.project.read(".env.local")
+    needed = [name for name in needed if f"{name}=" not in own] + re.findall(r"(?m)^(\w+)=.*localhost", own)
+    if missing := [name for name in needed if f"{name}=" not in app.project.read(".env.production")]:
+        app.todo(f"write the values for its build into the project's .env.production: {', '.join(missing)}")

@@ -56,7 +56,10 @@ class Variable(NamedTuple):
     def is_needed(self) -> bool:
         """Whether the code fails without it, or an example file lists it and the code has no default."""
         has_default = any(one.value is not None and not one.is_example for one in self.reads)
-        return any(one.is_required or (one.is_example and not has_default) for one in self.reads)
+        return any(
+            one.is_required or (one.is_example and one.value != "null" and not has_default)
+            for one in self.reads
+        )
 
 
 def like(app: Application, pattern: str) -> list[Variable]:
@@ -113,7 +116,7 @@ def _value(one: Variable) -> str:
     if re.fullmatch(GENERATED, one.short):
         return secret(one.name)
     if is_open and re.fullmatch(f"{NAME}|{URL}", one.short):
-        path = "".join(re.findall(r"\Ahttp://[^/,]*(/[\w/-]+)(?:\n|$)", one.values))
+        path = "".join(re.findall(r"\Ahttp://[^/,\s]*(/[\w/-]+)(?:\n|$)", one.values))
         return PUBLIC_NAME if re.fullmatch(NAME, one.short) else f"https://{PUBLIC_NAME}{path}"
     if one.short == "DEBUG" and re.search(r"(?im)^(true|1|on|yes)$", one.default):
         return "False" if one.reads[0].file.endswith(".py") else "false"

@@ -118,6 +118,10 @@ def test_the_file_of_fly(read):
         ("const { JWT_SECRET } = process.env", "${secret:jwt_secret}"),
         ("env('MY_SHOP_SECRET_KEY')", "${secret:my_shop_secret_key}"),
         ("process.env.NEXT_PUBLIC_SITE_URL ?? 'http://localhost:3000'", "https://shop.example.org"),
+        (
+            "env('APP_URL', 'http://localhost'); env('APP_URL', 'http://localhost')",
+            "https://shop.example.org",
+        ),
         ("config.get('UPLOAD_DIR')", "/data/upload"),
     ],
 )

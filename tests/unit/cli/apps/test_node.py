@@ -85,6 +85,16 @@ def test_a_doubt_is_a_todo(read, files, todo):
     read(files).has(static=None).asks(todo)
 
 
+def test_a_site_is_not_built_with_the_addresses_of_a_developer(read):
+    files = {"index.html": "", "src/a.js": "import.meta.env.VITE_API", ".env": "VITE_API=http://localhost:1"}
+    read(npm("vite", scripts={"build": "vite build"}), files).asks("VITE_API")
+    read({".env.production": "VITE_API=/api"}).asks()
+
+
+def test_a_server_with_a_page_is_no_site(read):
+    read(npm(), APP, {"index.html": ""}).has(command=["node", "server.js"])
+
+
 def test_a_site_says_what_it_does_not_run(read):
     read(npm("vite", scripts={"build": "vite build"}), {"index.html": "", "api/mail.js": ""}).asks(
         "api/mail.js"
