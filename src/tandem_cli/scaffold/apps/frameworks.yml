@@ -50,15 +50,17 @@ node:
     todo: its code may need Cloudflare's runtime and stores, which Node.js lacks
   - {name: Nitro's preset, packages: [nuxt, nitro, nitropack], config: 'preset:\s*.(?!node|static|github)', todo: "remove it, or choose node-server"}
   - {name: Auth.js, packages: [next-auth, "@auth/sveltekit"],
-     environment: {NEXTAUTH_URL: "https://@PUBLIC_NAME@", AUTH_TRUST_HOST: "true", AUTH_SECRET: "${secret:auth_secret}", NEXTAUTH_SECRET: "${secret:auth_secret}"}}
+     environment: {NEXTAUTH_URL: "https://@PUBLIC_NAME@", AUTH_TRUST_HOST: "true",
+                   AUTH_SECRET: "${secret:auth_secret}", NEXTAUTH_SECRET: "${secret:auth_secret}"}}
   - {name: fonts of Google, kind: download, code: next/font/google}
   - {name: fonts for Nuxt, kind: download, packages: ["@nuxt/fonts", "@nuxt/ui", "@nuxtjs/google-fonts"]}
   - {name: Prisma's engines, kind: download, packages: [prisma], build: prisma generate}
   - {name: Prisma with Postgres, kind: postgres, code: 'provider\s*=\s*"postgres'}
   - {name: Prisma with SQLite, kind: sqlite, code: 'provider\s*=\s*"sqlite'}
   - {name: Prisma with another server, kind: other database, code: 'provider\s*=\s*"(mysql|mongodb|sqlserver)'}
-  - {name: Prisma's migrations, kind: migrations, packages: [prisma], files: [prisma/migrations], command: prisma migrate deploy}
-  - {name: Prisma's schema, kind: migrations, packages: [prisma], command: prisma db push}
+  - {name: Prisma's migrations, kind: migrations, packages: [prisma], files: [prisma/migrations, "*/prisma/migrations"], command: prisma migrate deploy}
+  - {name: Prisma's schema, kind: migrations, packages: [prisma], command: prisma db push,
+     todo: "Prisma has no migrations, so `db push` changes the tables. Safer: npx prisma migrate dev, and  prisma migrate deploy  here"}
   - {name: Drizzle's migrations, kind: migrations, packages: [drizzle-kit], files: ["*/meta/*", "*/*/meta/*", "*/*/*/meta/*"], command: drizzle-kit migrate}
   - {name: Drizzle, kind: migrations, packages: [drizzle-kit], command: drizzle-kit migrate,
      todo: "Drizzle has no migrations yet. Write them: npx drizzle-kit generate"}
@@ -114,7 +116,7 @@ any:
   - {name: "{}", kind: redis, packages: [redis, ioredis, go-redis, predis, redix, jedis, valkey]}
   - {name: uploads, kind: uploads, packages: [multer, formidable, express-fileupload, "@fastify/multipart", flask-uploads, flask-reuploaded]}
   - {name: uploads, kind: uploads, code: 'request\.files\b|: UploadFile\b|\.FormFile\(|move_uploaded_file|\b(File|Image)Field\('}
-  - {name: code that creates folders, kind: uploads, code: 'os\.makedirs\(|\bmkdirSync\(|fs\.mkdir\(|\.mkdir\(parents|os\.MkdirAll\('}
+  - {name: new folders, kind: uploads, code: 'os\.makedirs\(|\bmkdirSync\(|fs\.mkdir\(|\.mkdir\(parents|os\.MkdirAll\('}
   - {name: "{}", kind: internet, code: '(?m)^\s*(?:import|from) (aiohttp|django\.core\.mail|httpx|pycurl|requests|smtplib)\b'}
   - name: "{}"
     kind: internet

@@ -123,8 +123,9 @@ def finish(app: Application) -> None:
     for row in app.take("migrations")[:1]:
         target = re.search(r"\b[a-zA-Z_][\w.]*:[a-zA-Z_]\w*(\(\))?|$", app.get("wsgi") or commands)
         command = row.command.replace("@WSGI@", shlex.quote(target[0] if target and target[0] else "app"))
-        if not app.get("database"):
-            app.todo(f"its migrations do not run. When it has its database, run them with  {command}")
+        # An image need not have the tools of npm or pip.
+        if not app.get("database") or (app.source == "image" and row.language != "other"):
+            app.todo(f"unless it migrates its database when it starts, something must run  {command}")
         elif not MIGRATION.search(str(app.get("database.migrate"))):
             app.add("database.migrate", command, row.name)
             if row.todo:

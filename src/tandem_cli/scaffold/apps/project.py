@@ -35,7 +35,7 @@ SOURCE = re.compile(
 )
 # Production does not run these.
 OF_TOOLS = re.compile(
-    r"(scripts|tools|extra|docker)/|.*(settings[/_.](dev|local|test|ci)|(dev|test)_settings)"
+    r"(scripts|tools|extra|docker)/|.*(settings[/_.](dev|docker|local|test|ci)|(dev|test)_settings)"
 )
 LONGEST = 300_000  # bytes; longer source files are generated
 CONFIGS = ("*.config.*", "uwsgi.ini", "*/uwsgi.ini")

@@ -225,7 +225,7 @@ def _add_database(app: Application, packages: dict[str, str]) -> None:
     elif has_sqlalchemy and usual not in drivers and "+psycopg" not in app.project.text:
         scheme = f"postgresql+{max(drivers)}"
     can_use = has_sqlalchemy or not app.project.frameworks("python", "other database", "sqlite")
-    stores.add_database(app, can_use, scheme, is_libpq=bool(drivers & LIBPQ))
+    stores.add_database(app, can_use, scheme, is_libpq=drivers <= LIBPQ)
     if (
         not app.get("database.local_port")
         and packages.keys() & LIBPQ

@@ -16,7 +16,7 @@ READER, STRICT = re.compile(r"(?i).*env.*(?<!setdefault)(?<!pop)|config"), re.co
 VALUE = r"""(?P<default>"[^"\n]*"|'[^'\n]*'|[^\s,;)]+)"""
 OTHERWISE = rf"(?:(?P<strict>!(?!=))|\s*(?:\|\||\?\?|\?:|\{{(?= ?[\"'\d]))\s*{VALUE})?"
 CALL = r"""(?:[eE]nv|ENV|onfig\w*\.get)[\w.:!<>]{0,24}\(\s*["']NAME["']\s*"""
-SCHEMA = r"(?m)^\s*NAME: (?:(?:z|Joi|Env)\s*\.|(?:str|num|bool|url|host|port)\()"
+SCHEMA = r"(?m)^\s*NAME: (?:(?:z|Env)\s*\.|(?:str|num|bool|url|host|port)\()"
 REST = r"(?:(?!\n\s*[A-Z_]+:)[^;]){0,200}?"
 IN_TEXT = (
     rf"\b[eE]nv\.NAME\b(?! *=[^=]){OTHERWISE}",  # process.env.PORT || 80
@@ -26,6 +26,7 @@ IN_TEXT = (
     r"""(?P<strict>ENV\.fetch|fetch_env!|getOrThrow\S*)\(\s*["']NAME["']\s*\)(?! *(\{|do))""",
     r"(?P<strict>!)[\w.]*env\.NAME\)\s*\{?\s*throw",
     rf"{SCHEMA}(?:{REST}(?:default[(:]|optional)\s*{VALUE.replace(')]', ']')}|(?P<strict>))",
+    rf"(?m)^\s*NAME: Joi\.(?:{REST}(?:(?P<strict>required)|default\({VALUE}))?",
     r'env(?:config)?:"NAME',  # a tag in Go
     r"(?m)^[\w .-]+[:=] *\$\{NAME(?::(?P<default>[^}]*))?\}\s*$",  # settings of Spring
 )
@@ -86,7 +87,7 @@ def in_python(file: str, tree: ast.AST, prefix: str = "") -> Iterator[Read]:
                 is_strict = STRICT.fullmatch(function) and id(node) in always
                 is_checked = re.search(rf"(?m)^ *(el)?if .*not \S*\b{name}\b.*\n *raise ", code)
                 yield Read(name, file, _text(default), not default and bool(is_strict or is_checked))
-        elif isinstance(node, ast.ClassDef) and "BaseSettings" in str(list(map(ast.unparse, node.bases))):
+        elif isinstance(node, ast.ClassDef) and "Settings'" in str(list(map(ast.unparse, node.bases))):
             start = "".join(re.findall(r"env_prefix ?= ?'(\w*)'", ast.unparse(node))[:1])  # pydantic-settings
             for one in (one for one in node.body if isinstance(one, ast.AnnAssign)):
                 yield Read(f"{start}{ast.unparse(one.target)}".upper(), file, _text(one.value), not one.value)

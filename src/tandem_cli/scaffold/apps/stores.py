@@ -39,7 +39,7 @@ def add_database(app: Application, can_use: bool = False, scheme: str = "", is_l
     can_use |= bool(is_named or is_only if has_client else is_named and app.language == "other")
     if not found or not can_use:
         return
-    postgres(app, f"{found[0].reads[0].file} reads its address", is_libpq and not scheme)
+    postgres(app, f"{found[0].reads[0].file} has its address", is_libpq and not scheme)
     for one in urls:
         own = scheme or "".join(re.findall(r"\Apostgres\w*\+\w+", one.values))
         give(app, one, own + URL if own else "${DATABASE_URL}")
@@ -127,13 +127,11 @@ def finish(app: Application) -> None:
     has_postgres, volumes = app.get("database.local_port"), app.get("volumes") or ()
     sqlite, others = app.take("sqlite")[:1], app.take("other database", "postgres")
     files = [*([] if has_postgres else sqlite), *app.take("uploads")]
-    where = (
-        ", ".join(one.split(":")[1] for one in volumes)
-        or f'volumes: ["/srv/{SERVICE}/data:FOLDER:rw,backup"]'
-    )
+    where = ", ".join(one.split(":")[1] for one in volumes)
+    fix = f"it has {where}" if where else f'add  volumes: ["/srv/{SERVICE}/data:FOLDER:rw,backup"]'
     if names := ", ".join(row.name for row in files):
         say = app.note if volumes and (has_postgres or not sqlite) else app.todo
-        say(f"it has {names}. Releases are read-only, so its files belong into  {where}")
+        say(f"it may write files ({names}). Only volumes keep files; {fix}")
     if "uploads" in names:
         app.note("requests can have 1 MiB. For larger uploads, add  requests: {max_size: 100M}")
     unused = [

@@ -90,6 +90,8 @@ def add_declared(app: Application) -> None:
         is_own = service_names.is_of_unit(one.name, 1) or re.fullmatch(rf"{PROVIDED}|\w+_VERSION", one.name)
         if is_own or app.get(f"environment.{one.name}") is not None:
             app.note(f"{one.place[0]}: the platform decides about {one.name}", *one.place)
+        elif not one.text:
+            app.note(f"{one.place[0]}: its empty variables stay unset", *one.place)
         elif one.name.isidentifier() and (is_generated or not NOT_TAKEN.search(f"{one.name} {one.text}")):
             app.set(
                 f"environment.{one.name}", secret(one.name) if is_generated else one.text, app.use(*one.place)

@@ -136,6 +136,7 @@ def test_variables_that_get_a_value(read, code, value):
         {"a.ts": "process.env.STRIPE_SECRET || 'public'"},
         {"a.ts": "if (!env.STRIPE_SECRET) throw Error()"},
         {"a.ts": "z.object({\n  STRIPE_SECRET: z.string(),\n  COLOR: z.string().optional(),\n})"},
+        {"a.js": "({\n  COLOR: Joi.string(),\n  STRIPE_SECRET: Joi.string().required(),\n})"},
         {"a.ts": "import { STRIPE_SECRET } from '$env/static/private'"},
         {".env.example": "STRIPE_SECRET=\nCOLOR=red", "a.ts": "process.env.COLOR || 'red'"},
         {"a.py": "os.environ['STRIPE_SECRET']\ndef f():\n    os.environ['COLOR']"},

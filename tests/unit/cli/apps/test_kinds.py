@@ -105,6 +105,12 @@ def test_the_command_of_an_image_wins_over_that_for_a_buildpack(read):
     )
 
 
+def test_an_image_may_lack_the_tool_for_its_migrations(read):
+    files = {"Dockerfile": "FROM a\nEXPOSE 80", "alembic.ini": "", "a.py": "os.environ['DATABASE_URL']"}
+    found = read(files, locked("psycopg"), path="Dockerfile").asks("alembic upgrade head")
+    assert "migrate" not in found.keys["database"]
+
+
 def test_python_is_packed_without_its_dockerfile(read):
     found = (
         read({"app.py": FLASK, "Dockerfile": "FROM python\nEXPOSE 80"}, locked("flask"))
