@@ -386,7 +386,9 @@ def deployed_units(view: Mapping[str, Any], revision: str | None) -> list[str]:
 def after(view: Mapping[str, Any], known: Mapping[str, list[str]]) -> str:
     """Return the units after which a service starts, as After= takes them."""
     needed = [name for service in view["depends_on"] for name in known.get(service, [])]
-    return "".join(f" {name}" for name in (*view.get("boot_after", ()), *needed))
+    # At a shutdown, its journal must end last: a process that can't write its output may crash instead of stopping.
+    journal = f"systemd-journald@{view['name']}.service"
+    return "".join(f" {name}" for name in (journal, *view.get("boot_after", ()), *needed))
 
 
 def expected(inputs: Inputs, revision: str) -> dict[str, Any]:

@@ -177,10 +177,10 @@ def test_after_names_every_local_instance():
         "users": units(inputs(), "rev"),
         "mail": units(inputs(name="mail", manager="supervisord"), "rev"),
     }
-    assert (
-        after(view(depends_on=["users", "gone", "mail"]), known)
-        == " users@1.service users@2.service mail@supervisord-rev.service"
-    )
+    assert after(view(name="orders", depends_on=["users", "gone", "mail"]), known).split() == [
+        "systemd-journald@orders.service",
+        *("users@1.service", "users@2.service", "mail@supervisord-rev.service"),
+    ]
 
 
 def test_units_that_are_the_same_for_all_revisions():
