@@ -19,6 +19,7 @@ from tandem_cli.commands.common import (
     has_terminal,
 )
 from tandem_cli.runner import collection
+from tandem_cli.runner.inventory import first_host
 from tandem_cli.runner.running import execute, folder_problem
 from tandem_cli.scaffold import catalog
 from tandem_cli.scaffold.addressing import address_variables, private_network
@@ -33,6 +34,7 @@ from tandem_cli.scaffold.inventory import (
     NO_OBSERVABILITY,
     PLATFORM,
     Answers,
+    create_files,
     firewall,
     ssh_user,
     write_files,
@@ -174,33 +176,31 @@ def public_name(files: Iterable[Path]) -> str:
     return next((one[1] for one in found if one), catalog.ANY_NAME)
 
 
-def write_own_files(application: Application, name: str, folder: Path) -> None:
-    """Write the files that an application's entry names; those that exist stay as they are."""
-    for path, text in application.files.items():
-        file = folder / writing.filled(path, {SERVICE: name})
-        if not file.exists():
-            file.parent.mkdir(parents=True, exist_ok=True)
-            file.write_text(writing.filled(text, {SERVICE: name}), encoding="utf-8")
-            click.echo(f"Created {file}")
+def host_groups(folder: Path) -> dict[str, list[str]]:
+    """Return the hosts in each group of an inventory."""
+    with in_project(folder) as inventory:
+        host = first_host({"inventory": [str(inventory)], "extra_vars": []}, ["groups"])
+    return dict(host.values["groups"]) if host else {}
 
 
 def application_entries(
-    applications: list[Application], folder: Path, name: str, hostname: str, known: catalog.Services
+    applications: list[Application], folder: Path, public: str, hostname: str, known: catalog.Services
 ) -> Iterator[str]:
-    """Return the entries of the applications that a catalog lacks, and write their files. `name`: the public one."""
+    """Return the entries of the applications that a catalog lacks, and write their files. `public`: the host name."""
+    # Ansible needs a second to tell the groups, and only the rule for `uploads` needs them.
+    groups = host_groups(folder) if any(one.get("uploads") for one in applications) else {}
     for one in applications:
-        if not writing.is_known(one, known, folder):
-            service, entry = (
-                catalog.new_name(one.name, known),
-                writing.new_entry(one, known, folder, name, hostname),
-            )
-            write_own_files(one, service, folder)
-            for remark in (remark for remark in one.remarks if not remark.is_todo):
-                click.echo(
-                    f"Note on {service}: {catalog.one_line(writing.filled(remark.text, {SERVICE: service}))}"
-                )
-            yield entry
-            known = {**known, **catalog.read(catalog.add(EMPTY_CATALOG, entry))}
+        platform = catalog.Platform(folder, public, known, groups)
+        if writing.is_known(one, platform):
+            continue
+        name = catalog.new_name(one.name, known)
+        files = {path.replace(SERVICE, name): text.replace(SERVICE, name) for path, text in one.files.items()}
+        for file in create_files(folder, files):
+            click.echo(f"Created {file}")
+        for remark in (remark for remark in one.remarks if not remark.is_todo):
+            click.echo(f"Note on {name}: {catalog.one_line(remark.text.replace(SERVICE, name))}")
+        yield (entry := writing.new_entry(one, platform, hostname))
+        known = {**known, **catalog.read(catalog.add(EMPTY_CATALOG, entry))}
 
 
 def catalog_file(folder: Path) -> Path:

@@ -3,22 +3,34 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
-from typing import Any
+import unicodedata
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from pathlib import Path
+from typing import Any, NamedTuple
 
 import yaml
 from ansible_collections.tandem.platform.plugins.plugin_utils import component
 from ansible_collections.tandem.platform.plugins.plugin_utils.model import names
 
 from tandem_cli.runner.syntax import Loader
-from tandem_cli.scaffold.signs import MARK, Entry
+from tandem_cli.scaffold.signs import MARK, Entry, printable
 
 Services = Mapping[str, Mapping[str, Any]]
 
 FIRST_PORT = 5000
 PORT_STEP = 100  # more than a service can have instances
+LONGEST_PART = 26  # characters of a name
 INDENT = "  "
 ANY_NAME = "{{ platform_public_names[0] }}"
+
+
+class Platform(NamedTuple):
+    """What new entries must fit. `folder`: where their paths start. `public`: its host name. `groups`: of its hosts."""
+
+    folder: Path
+    public: str
+    services: Services
+    groups: Mapping[str, list[str]] = {}
 
 
 class Text(str):
@@ -56,16 +68,35 @@ def read(text: str) -> dict[str, dict[str, Any]]:
     return {str(name): entry for name, entry in entries.items() if isinstance(entry, dict)}
 
 
+def label(text: str, default: str, longest: int = 20) -> str:
+    """Return a text as a name of at most `longest` lower-case letters, digits and '-' that starts with a letter."""
+    letters = re.sub("[\u0300-\u036f]", "", unicodedata.normalize("NFKD", text.casefold()))  # without accents
+    return re.sub(r"[^a-z0-9]+", "-", letters).lstrip("-0123456789")[:longest].strip("-") or default
+
+
 def new_name(wanted: str, services: Services) -> str:
     """Return a name that no other entry and no component has."""
     taken = {*services, *names.RESERVED_SERVICE_NAMES, *component.reserved_names(component.load_components())}
-    tried = [
-        wanted,
-        *(f"{start}-{number}" for start in (wanted[:17], "my") for number in range(2, len(services) + 3)),
-    ]
-    return next(
-        one for one in tried if one not in taken and not names.is_reserved_database(one.replace("-", "_"))
-    )
+    numbered = [f"{start}-{number}" for start in (wanted[:17], "my") for number in range(2, len(taken))]
+    free = (name for name in (wanted, *numbered) if name not in taken)
+    return next(name for name in free if not names.is_reserved_database(name.replace("-", "_")))
+
+
+def part_name(service: str, end: str, taken: Collection[str]) -> str:
+    """Return a free name for a part of a service."""
+    ends = [label(end, "part", LONGEST_PART - len(service) - 1), *range(2, len(taken) + 3)]
+    return next(f"{service}-{one}" for one in ends if f"{service}-{one}" not in taken)
+
+
+def free_port(services: Services) -> int:
+    """Return a port above those of all entries."""
+    ports = [port for entry in services.values() if isinstance(port := entry.get("port"), int)]
+    return max([FIRST_PORT, *(used // PORT_STEP * PORT_STEP + PORT_STEP for used in ports)])
+
+
+def has_root(services: Services) -> bool:
+    """Return whether an entry has the route `/` of the public name."""
+    return any("/" in (one.get("routes") or ()) and not one.get("hostnames") for one in services.values())
 
 
 def entries_text(entries: Mapping[str, Entry], undecided: Iterable[str]) -> str:
@@ -77,7 +108,7 @@ def entries_text(entries: Mapping[str, Entry], undecided: Iterable[str]) -> str:
 
 def one_line(text: str) -> str:
     """Return a text, which can be from any file, so that it can be a comment."""
-    return "".join(letter if letter.isprintable() else "?" for letter in " ".join(text.split()))
+    return printable(" ".join(text.split()))
 
 
 def entry_lines(entry: Entry) -> Iterator[str]:
@@ -94,20 +125,6 @@ def entry_lines(entry: Entry) -> Iterator[str]:
                 yield f"{INDENT * 2}{flow(inner)}: {flow(as_written(item))}{comment(f'{key}.{inner}')}"
         else:
             yield f"{INDENT}{key}: {flow(as_written(value))}{comment(key)}"
-
-
-def place(name: str, services: Services, hostname: str) -> dict[str, Any]:
-    """Return a port and a route that no other service has; the first service of a name gets the route `/`."""
-    ports = [port for entry in services.values() if isinstance(port := entry.get("port"), int)]
-    port = max([FIRST_PORT, *(used // PORT_STEP * PORT_STEP + PORT_STEP for used in ports)])
-    if hostname:
-        return {"port": port, "hostnames": [hostname], "routes": ["/"]}
-    routes = [
-        route for entry in services.values() if "hostnames" not in entry for route in entry.get("routes", [])
-    ]
-    if "/" not in routes:
-        return {"port": port, "routes": ["/"]}
-    return {"port": port, "routes": [f"/{name}/"]}
 
 
 def flow(value: Any) -> str:

@@ -9,8 +9,7 @@ from typing import Any
 
 import click
 
-from tandem_cli.scaffold.application import label
-from tandem_cli.scaffold.catalog import flow
+from tandem_cli.scaffold.catalog import flow, label
 from tandem_cli.scaffold.networks import address_of, is_ipv4
 
 HOSTS = "inventory/hosts.yml"
@@ -172,18 +171,23 @@ platform_secrets_dir: "{{ inventory_dir }}/.secrets"
     return "".join(parts)
 
 
+def create_files(folder: Path, texts: Mapping[str, str]) -> list[Path]:
+    """Create those of the files that are missing, and return them. `texts`: by path; scripts become executable."""
+    missing = {folder / path: text for path, text in texts.items() if not (folder / path).exists()}
+    for file, text in missing.items():
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_bytes(text.encode())
+        if text.startswith("#!"):
+            file.chmod(0o755)
+    return list(missing)
+
+
 def write_files(folder: Path, answers: Answers | None = None) -> None:
     """Create the files that are missing, and name those for which other values were given."""
     texts = {**FIXED}
     if answers:
         texts |= {HOSTS: hosts_file(answers), PLATFORM: platform_file(folder, answers)}
-    kept = []
-    for path, text in texts.items():
-        file, content = folder / path, text.encode()
-        if not file.exists():
-            file.parent.mkdir(parents=True, exist_ok=True)
-            file.write_bytes(content)
-        elif answers and file.read_bytes() != content:
-            kept.append(path)
+    create_files(folder, texts)
+    kept = [path for path, text in texts.items() if answers and (folder / path).read_bytes() != text.encode()]
     if kept:
         click.echo(f"Kept in {folder}, because they have other content: {', '.join(kept)}")

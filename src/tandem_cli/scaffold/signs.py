@@ -9,14 +9,13 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, NamedTuple
 
 Place = tuple[str, ...]  # the way to a sign, such as ("Procfile", "worker") or ("web", "deploy", "replicas")
 MARK = "TODO"  # begins the comments about what the user has to decide
 
 
-@dataclass(frozen=True)
-class Remark:
+class Remark(NamedTuple):
     """A text for the user. It is a TODO if ignoring it can lose data, expose something, or leave a process out."""
 
     text: str
@@ -29,9 +28,9 @@ def describe(place: Place) -> str:
     return f"{place[0]}: {'.'.join(place[1:])}" if place[1:] else "".join(place)
 
 
-def not_translated(place: Place) -> Remark:
-    """Return the remark about a sign that no rule knows."""
-    return Remark(f"{describe(place)} is not translated", is_todo=True, place=place)
+def printable(text: str) -> str:
+    """Return a text of any file for a terminal or a comment, with line breaks and other control characters escaped."""
+    return "".join(character if character.isprintable() else repr(character)[1:-1] for character in text)
 
 
 class Signs:
@@ -99,10 +98,15 @@ class Signs:
         """Ask the user for a decision. With a place, that names a sign or a whole branch."""
         self._remarks.append(Remark(text, True, place))
 
-    def remarks(self, name: Callable[[Place], Remark] = not_translated) -> list[Remark]:
-        """Return the notes and TODOs, and what `name` says about each sign that is neither used nor named."""
-        named = {remark.place for remark in self._remarks}
-        return list(dict.fromkeys([*self._remarks, *map(name, self._left(self._tree, (), named))]))
+    def remarks(self, explain: Callable[[Place], Remark]) -> dict[Remark, list[Place]]:
+        """Return the notes and TODOs, then the reasons that `explain` gives for all other signs that are not used.
+
+        Each reason has the places of its signs.
+        """
+        found: dict[Remark, list[Place]] = {remark: [] for remark in self._remarks}
+        for place in self._left(self._tree, (), {remark.place for remark in self._remarks}):
+            found.setdefault(explain(place), []).append(place)
+        return found
 
     def _left(self, branch: dict[str, Any], above: Place, named: set[Place]) -> Iterator[Place]:
         for key, value in branch.items():

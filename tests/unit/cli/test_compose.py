@@ -248,7 +248,8 @@ def test_overrides_extends_and_include(project):
     )
     assert (list(web["ports"]), list(web["tmpfs"])) == (["81:81"], ["/a", "/b"])
     assert web["environment"] == {"A": "1", "B": "022", "D": "no", "E": "5"}
-    assert "not read" in reading.read([project / "compose.yaml"], [], {}).signs.remarks()[0].text
+    (project / "more/Dockerfile").write_text("FROM a")
+    assert "compose.override.yaml:\n    - not read" in translated(project / "compose.yaml").notes
     (project / ".env").write_text("COMPOSE_FILE=compose.yaml:more/db.yml")
     assert reading.read([project], [], {}).files == [project / "compose.yaml", project / "more/db.yml"]
 

@@ -69,15 +69,13 @@ def test_a_protection_of_traefik_closes_the_route(tmp_path, host, rule, labels, 
     assert said in result.todos
 
 
-def test_a_list_of_networks_is_kept_unless_it_would_limit_another_service(tmp_path):
+def test_a_closed_route_limits_no_other_service(tmp_path):
     limit = {"routers_a_middlewares": "m", "middlewares_m_ipallowlist_sourcerange": "192.0.2.0/24"}
     services = {"a": behind_traefik("a", f"{OWN} && PathPrefix(`/a`)", **limit)}
-    result = translated(write(tmp_path, services))
-    assert result.entries["a"]["allow_from"] == ["192.0.2.0/24"] and not result.todos
+    assert translated(write(tmp_path, services)).entries["a"]["allow_from"] == []
     result = translated(write(tmp_path, services | {"b": behind_traefik("b", OWN)}))
-    assert (
-        "routes" not in result.entries["a"] and is_open(result.entries["b"]) and "192.0.2.0" in result.todos
-    )
+    assert "routes" not in result.entries["a"] and is_open(result.entries["b"])
+    assert "m (ipallowlist)" in result.todos
 
 
 @pytest.mark.parametrize(

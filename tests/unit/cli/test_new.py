@@ -14,6 +14,7 @@ from click.testing import CliRunner
 from tandem_cli import commands
 from tandem_cli.commands import new
 from tandem_cli.scaffold import hosts, inventory, networks
+from tests.support.projects import write
 from tests.unit.cli.conftest import Playbook
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -110,6 +111,30 @@ def test_smaller_platforms_are_valid(shop, tmp_path, monkeypatch, options, sites
     assert {name: len(written["children"].get(name, {"hosts": {}})["hosts"]) for name in groups} == groups
     monkeypatch.undo()
     validated(tmp_path / "shop")
+
+
+@pytest.mark.parametrize("runs_on_edges", [True, False])
+def test_uploads_are_served_only_if_the_edges_have_them(shop, tmp_path, runs_on_edges):
+    shop(*ANSWERS, "--app=")
+    file = tmp_path / "shop/inventory/hosts.yml"
+    if not runs_on_edges:
+        file.write_text(file.read_text().replace("app: {hosts: {node1: {}, ", "app: {hosts: {"))
+    files = {
+        "manage.py": "",
+        "wsgi.py": "application = get_wsgi_application()",
+        "settings.py": "INSTALLED_APPS = []\nMEDIA_ROOT = 'm'\nMEDIA_URL = '/m/'",
+        "requirements.lock": "django==6\npsycopg==3\n",
+    }
+    done = shop(f"--app={write(tmp_path / 'web', files)}")
+    assert ("uploads" in services(tmp_path / "shop")["web"]) == runs_on_edges
+    assert ("does not run on the edges node1" in done.output) != runs_on_edges
+
+
+def test_a_host_name_that_is_taken_is_a_todo(shop, tmp_path):
+    for name in ("flask", "node"):
+        done = shop(*ANSWERS, f"--app={ROOT}/examples/{name}", "--hostname=wiki.example.org")
+    assert "routes" not in services(tmp_path / "shop")["greeter"]
+    assert "already a route of service notes" in done.output
 
 
 def test_two_datacenters_need_three_hosts(shop, tmp_path):

@@ -5,19 +5,19 @@ import random
 from tandem_cli.scaffold import catalog
 from tandem_cli.scaffold.signs import Entry, Remark, Signs, count_todos
 
+UNKNOWN = Remark("unknown", is_todo=True)
+
 
 def left(signs):
-    return [remark.place for remark in signs.remarks()]
+    return signs.remarks(lambda _: UNKNOWN).get(UNKNOWN, [])
 
 
-def test_what_no_rule_uses_is_a_todo():
+def test_what_no_rule_uses_is_named():
     signs = Signs()
     signs.collect({"deploy": {"release_command": "migrate", "strategy": "canary"}}, "fly.toml")
     assert signs.get("fly.toml", "deploy", "strategy") == "canary"
     assert signs.take("fly.toml", "deploy", "release_command") == "migrate"
-    assert [(one.text, one.is_todo) for one in signs.remarks()] == [
-        ("fly.toml: deploy.strategy is not translated", True)
-    ]
+    assert left(signs) == [("fly.toml", "deploy", "strategy")]
 
 
 def test_a_branch_can_be_named_but_not_used_as_a_whole():
@@ -27,7 +27,7 @@ def test_a_branch_can_be_named_but_not_used_as_a_whole():
     assert signs.take("web", "labels", default="none") == "none"
     assert left(signs) == [("web", "labels", "a"), ("web", "labels", "b")]
     signs.note("labels are left out", "web", "labels")
-    assert signs.remarks() == [Remark("labels are left out", False, ("web", "labels"))]
+    assert signs.remarks(lambda _: UNKNOWN) == {Remark("labels are left out", False, ("web", "labels")): []}
 
 
 def test_each_sign_of_any_tree_is_used_or_named():

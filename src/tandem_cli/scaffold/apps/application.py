@@ -40,6 +40,11 @@ class Application(Entry):
         self.signs = self.project.signs
         self.use, self.note, self.todo = self.signs.use, self.signs.note, self.signs.todo
 
+    @property
+    def folders(self) -> list[str]:
+        """The targets of its volumes."""
+        return [volume.split(":")[1] for volume in self.get("volumes") or ()]
+
     def get(self, key: str) -> Any:
         """Return the value of a key such as `database.migrate`, or None."""
         outer, _, inner = key.partition(".")
@@ -61,11 +66,16 @@ class Application(Entry):
                 self.use(*one.place)
         return first
 
+    def web_line(self) -> Declared | None:
+        """Return the line with which another platform starts its server, without using it."""
+        return next(iter(self.declared("web")), None)
+
     def take(self, *kinds: str) -> list[Framework]:
         """Use the project's frameworks and libraries of these kinds, and return them."""
-        return [
-            row for row in self.project.frameworks(self.language, *kinds) if self.use("framework", row.name)
-        ]
+        rows = self.project.frameworks(self.language, *kinds)
+        for row in rows:
+            self.use("framework", row.name)
+        return rows
 
     def inside(self, name: str) -> str:
         """Return the path in the release or image of a folder that the code names."""

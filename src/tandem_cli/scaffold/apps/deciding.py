@@ -8,16 +8,15 @@ from tandem_cli.scaffold.apps import platforms, processes, stores, variables
 from tandem_cli.scaffold.apps.application import Application
 from tandem_cli.scaffold.apps.project import COMPOSE, Project
 from tandem_cli.scaffold.apps.tables import Framework
-from tandem_cli.scaffold.signs import Remark
+from tandem_cli.scaffold.signs import Place, Remark
 
-HEALTH = re.compile(r"""\b(?:app|fastify|server)\.(?:get|route)\(\s*["'`](/(?:health[\w/-]*|up))["'`]""")
 # By the branch of the signs, what is said about those that nothing uses. Other platforms' keys are a TODO, too.
 NOTES = {
     "variable": "these variables stay unset",
     "framework": "no key follows from",
     "lock": "not used",
-    "harmless": "left out",
 }
+OF_TOOLS = re.compile("compose|Dockerfile|mkdocs|hugo|_config")  # manifests that start nothing else
 TODOS = {
     "manifest": "what these files describe is neither built nor started",
     "folder": "these folders get no volume",
@@ -49,16 +48,10 @@ def finish(app: Application) -> Application:
     processes.finish(app)
     stores.finish(app)
     variables.finish(app)
-    if app.is_web and "health" not in app.keys and "health/ready" not in app.project.text:
-        page = HEALTH.search(app.project.text)
-        app.set(
-            "health",
-            page[1] if page else "tcp",
-            "a route in the code" if page else "no page for it was found",
-        )
-    addons = re.sub(r"heroku-(postgresql|redis)[\w:-]*|\W", "", str(app.signs.get("app.json", "addons")))
-    if not addons and (app.get("database") or app.get("redis")):
-        app.use("app.json", "addons")
+    pages = [row.name for row in app.take("health")]
+    if app.is_web and "health" not in app.keys and "health/ready" not in app.project.text:  # the default
+        source = "a route in the code" if pages else "no page for it was found"
+        app.set("health", pages[0] if pages else "tcp", source)
     clients = " and ".join(row.name for row in app.take("internet"))
     if not app.is_web:
         app.set("connects", ["internet"], "it answers no requests, so it is likely to send some")
@@ -70,22 +63,21 @@ def finish(app: Application) -> Application:
 def remarks(project: Project) -> list[Remark]:
     """Return the notes and TODOs of a project, with one for each branch of the signs that nothing has used."""
     for name in project.glob(*COMPOSE):
-        if name.count(".") == 1 and re.findall(r"(?m)^\s+(?:build:|<<: \*)", project.read(name))[1:]:
+        builds = re.findall(r"(?m)^\s+(?:build:|<<: \*)", project.read(name))
+        if len(builds) > 1 and name.count(".") == 1:  # not such as compose.dev.yml
             project.signs.todo(f"{name} may have further processes; --compose reads it", "manifest", name)
-    found, unused = [], dict[str, list[str]]()
-    for one in project.signs.remarks(lambda place: Remark("", place=place)):
-        branch, key = (*one.place, "")[0], ".".join(one.place[1:])
-        if one.text:
-            found.append(Remark(one.text, one.is_todo))
-        elif branch == "manifest" and re.search(r"compose|Dockerfile|mkdocs|hugo|_config", key):
-            unused.setdefault("harmless", []).append(key)
-        elif platforms.meaning(one.place)[0] == "harmless":
-            unused.setdefault("harmless", []).append(f"{one.place[1]} of {branch}")
-        else:
-            unused.setdefault(branch, []).append(key)
-    for branch, names in unused.items():
-        text = (NOTES | TODOS).get(branch, f"{branch} is not translated")
-        found.append(
-            Remark(f"{text}: {', '.join(dict.fromkeys(names))}".removesuffix(": "), branch not in NOTES)
-        )
+    found = []
+    for remark, places in project.signs.remarks(_explain).items():
+        names = dict.fromkeys(".".join(place[1:] if remark.is_todo else place[1:2]) for place in places)
+        found.append(Remark(f"{remark.text}: {', '.join(names)}".removesuffix(": "), remark.is_todo))
     return list(dict.fromkeys(found))
+
+
+def _explain(place: Place) -> Remark:
+    """Return why a sign is not used."""
+    branch = place[0]
+    if branch == "manifest" and OF_TOOLS.search(place[-1]):
+        return Remark("left out")
+    if platforms.meaning(place)[0] == "harmless":
+        return Remark(f"left out of {branch}")
+    return Remark((NOTES | TODOS).get(branch, f"{branch} is not translated"), is_todo=branch not in NOTES)

@@ -9,8 +9,9 @@ from dataclasses import dataclass
 
 from tandem_cli.scaffold.apps import python_code, stores, variables
 from tandem_cli.scaffold.apps.application import SERVICE, Application
-from tandem_cli.scaffold.apps.python_code import Modules, bound, calls, statements
+from tandem_cli.scaffold.apps.python_code import Code, Modules, bound, calls, statements
 from tandem_cli.scaffold.apps.reads import COMPUTED, in_python
+from tandem_cli.scaffold.images import is_below
 
 PRODUCTION = ("production", "prod", "live", "heroku")
 MODULE = "tandem_settings"
@@ -73,14 +74,8 @@ class Settings:
 
     def value(self, name: str) -> list[ast.AST]:
         """Return the statements that set a setting, in the last module that does."""
-        found = (
-            [node for node in statements(tree.body) if name in bound(node)] for tree in reversed(self.trees)
-        )
+        found = ([it for it in statements(tree.body) if name in bound(it)] for tree in reversed(self.trees))
         return next(filter(None, found), [])
-
-    def code(self, name: str) -> str:
-        """Return the code that sets a setting."""
-        return "\n".join(map(ast.unparse, self.value(name)))
 
     def constant(self, name: str) -> str:
         """Return a setting that is a plain text, or the default of its variable; an empty text for others."""
@@ -91,35 +86,29 @@ class Settings:
         return text if isinstance(text, str) else ""
 
 
-def read_settings(modules: Modules, start: str) -> Settings | None:
-    """Return the settings for production; `start` is the module with the web application."""
-    named = (
-        python_code.SETTINGS.search(ast.unparse(modules[name]))
-        for name in (start, "manage")
-        if name in modules
-    )
+def read_settings(code: Code) -> Settings | None:
+    """Return the settings for production: those that the application or manage.py names, or others beside them."""
+    modules, starts = code.modules, [*(one.module for one in code.servers[:1]), "manage"]
+    text = "\n".join(ast.unparse(modules[name]) for name in starts if name in modules)
+    named = (name for name in python_code.SETTINGS.findall(text) if name in modules)
     with_apps = (name for name in modules if Settings(name, [modules[name]]).value("INSTALLED_APPS"))
-    first = next((found[1] for found in named if found and found[1] in modules), "") or next(with_apps, "")
-    places = (first, first.rpartition(".")[0])
-    beside = (
-        f"{place}{end}{name}" for name in PRODUCTION for place in places for end in (".", "_", ".settings_")
-    )
+    first = next(named, "") or next(with_apps, "")
+    places, joints = (first, first.rpartition(".")[0]), (".", "_", ".settings_")
+    beside = (place + joint + name for name in PRODUCTION for place in places for joint in joints)
     module = next((name for name in (*beside, first) if name in modules), None)
     return Settings(module, _extended(module, modules, ())) if module else None
 
 
 def _extended(module: str, modules: Modules, asking: tuple[str, ...]) -> list[ast.Module]:
-    found = []
+    """Return the modules from which one imports `*`, and itself. `asking`: those that import it."""
+    found, parts = [], module.split(".")
     is_package = any(name.startswith(f"{module}.") for name in modules)
     for node in statements(modules[module].body):
         if isinstance(node, ast.ImportFrom) and node.names[0].name == "*":
-            above = (
-                module.split(".")[: len(module.split(".")) + is_package - node.level] if node.level else []
-            )
+            above = parts[: len(parts) + is_package - node.level] if node.level else []
             name = ".".join([*above, *filter(None, [node.module])])
-            found += (
-                _extended(name, modules, (*asking, module)) if name in modules and name not in asking else []
-            )
+            if name in modules and name not in asking:
+                found += _extended(name, modules, (*asking, module))
     return [*found, modules[module]]
 
 
@@ -132,11 +121,10 @@ def manager(scripts: Mapping[str, str], modules: Modules) -> str:
     return "manage.py" if "manage" in modules else "django-admin"
 
 
-def decide(app: Application, settings: Settings, modules: Modules, program: str) -> None:
+def decide(app: Application, settings: Settings, program: str) -> None:
     """Set the keys of a Django project, and write its settings file. `program` runs Django's commands."""
-    key = next(
-        (read.name for node in settings.value("SECRET_KEY") for read in in_python("", node)), "SECRET_KEY"
-    )
+    reads = [read.name for node in settings.value("SECRET_KEY") for read in in_python("", node)]
+    key = reads[0] if reads else "SECRET_KEY"
     app.set(f"environment.{key}", variables.secret(key), "Django's key")
     app.set("environment.DJANGO_SETTINGS_MODULE", MODULE, f"it extends {settings.module}")
     app.set("files", {f"{MODULE}.py": FILE}, "Django's settings for the platform")
@@ -144,29 +132,29 @@ def decide(app: Application, settings: Settings, modules: Modules, program: str)
     # Its search needs it as soon as the database is Postgres.
     if "'wagtail.search'" in settings.text and "django.contrib.postgres" not in settings.text:
         text += POSTGRES
-    own = str(app.get("database.migrate"))
-    steps = ["migrate --noinput"] * (not re.search(r"migrate\b", own))
-    steps += ["createcachetable"] * ("DatabaseCache" in settings.text and "createcachetable" not in own)
-    in_shell = program.endswith(".py") and bool(steps[1:] or app.get("database.migrate"))
-    for step in steps:
-        app.add("database.migrate", f"{'python ' * in_shell}{program} {step}", "Django", first=step[0] == "m")
+    _add_migrations(app, settings, program)
     text += _static_files(app, settings, program) + _media(app, settings)
     app.set("build.check", [program, "check", "--deploy"], "Django")
-    urls = modules.get(settings.constant("ROOT_URLCONF"))
-    found = urls and re.search(r"path\('\^?(health[\w-]*/?|up/?)\$?', (?!include)", ast.unparse(urls))
-    if found and not app.get("health"):
-        app.set("health", f"/{found[1]}", "a route in the code")
     app.files[FILE] = text + ("" if settings.value("LOGGING") else LOGGING)
+
+
+def _add_migrations(app: Application, settings: Settings, program: str) -> None:
+    """Add the steps that the project does not declare. With several, a shell starts them."""
+    own = str(app.get("database.migrate") or "")
+    needs_table = "DatabaseCache" in settings.text and "createcachetable" not in own
+    start = f"python {program}" if program.endswith(".py") and (own or needs_table) else program
+    if not re.search(r"migrate\b", own):
+        app.add("database.migrate", f"{start} migrate --noinput", "Django", first=True)
+    if needs_table:
+        app.add("database.migrate", f"{start} createcachetable", "Django")
 
 
 def _database(app: Application, settings: Settings) -> str:
     """Add the database, and return its settings, unless the project's own lead there for sure."""
     stores.add_database(app, can_use=True, is_libpq=True)
     stores.postgres(app, "Django needs one", has_tls=True)
-    values, code = (
-        [getattr(node, "value", None) for node in settings.value("DATABASES")],
-        settings.code("DATABASES"),
-    )
+    code = "\n".join(map(ast.unparse, settings.value("DATABASES")))
+    values = [getattr(node, "value", None) for node in settings.value("DATABASES")]
     names = {ast.unparse(key) for one in values if isinstance(one, ast.Dict) for key in one.keys if key}
     if others := ", ".join(sorted(names - {"'default'"})):
         app.todo(f"its settings have further databases: {others}. Add them to database.others, and to {FILE}")
@@ -177,9 +165,7 @@ def _database(app: Application, settings: Settings) -> str:
             app.set("environment.DATABASE_URL", f"postgres{stores.URL}", "the settings expect this form")
         return ""
     given = str(app.get("environment"))
-    is_postgres = "postgres" in given or (
-        re.search("postgres|postgis", code) and "sqlite" not in settings.text
-    )
+    is_postgres = "postgres" in given or (re.search("postg(res|is)", code) and "sqlite" not in settings.text)
     if is_postgres and all(f"database:{part}" in given for part in ("host", "name", "user", "password")):
         return ""
     for part in stores.PARTS:
@@ -199,10 +185,9 @@ def _static_files(app: Application, settings: Settings, program: str) -> str:
             url, text = "/static/", 'STATIC_URL = "/static/"\n'
         name = "STATIC_ROOT = COMPRESS_ROOT" if settings.value("COMPRESS_ROOT") else "STATIC_ROOT"
         text += FOLDER.format(name=name, folder=STATIC_ROOT)
-        commands += [
-            ["collectstatic", "--noinput"],
-            *[["compress"]] * bool(settings.value("COMPRESS_OFFLINE")),
-        ]
+        commands.append(["collectstatic", "--noinput"])
+        if settings.value("COMPRESS_OFFLINE"):
+            commands.append(["compress"])
         app.set("static_files", {f"/{url.strip('/')}/": STATIC_ROOT}, "STATIC_URL")
     for words in (words for words in commands if words[0] not in str(app.get("build.commands"))):
         app.add("build.commands", [program, *words], "Django")
@@ -211,11 +196,9 @@ def _static_files(app: Application, settings: Settings, program: str) -> str:
 
 def _media(app: Application, settings: Settings) -> str:
     """Add the volumes for uploads and data, and return their settings."""
-    names = map(
-        app.inside, sorted({*DATA.findall(settings.text), *map("/".join, INSIDE.findall(settings.text))})
-    )
-    for name in (name for name in names if not app.project.glob(f"{name}/[!.]*.*")):
-        mode = "rw" if f":{name.rpartition('/')[0]}:" in str(app.get("volumes")) else "rw,backup"
+    names = {*DATA.findall(settings.text), *map("/".join, INSIDE.findall(settings.text))}
+    for name in (name for name in map(app.inside, sorted(names)) if not app.project.glob(f"{name}/[!.]*.*")):
+        mode = "rw" if is_below(name, app.folders) else "rw,backup"  # the outer one has the backup
         app.add("volumes", f"/srv/{SERVICE}/{name}:{name}:{mode}", "folders that the settings name")
     if not settings.value("MEDIA_ROOT"):
         return ""
@@ -225,9 +208,8 @@ def _media(app: Application, settings: Settings) -> str:
     for one in variables.like(app, "MEDIA_ROOT"):
         variables.give(app, one, MEDIA_ROOT if one.is_needed else "")
     path = "" if "//" in (url := settings.constant("MEDIA_URL")) else url.strip("/")
-    is_guarded = re.search(
-        rf"""path\(\s*r?["']\^?{re.escape(path or "media")}/(?!.*\bserve\b)""", app.project.text
-    )
+    view = rf"""path\(\s*r?["']\^?{re.escape(path or "media")}/(?!.*\bserve\b)"""
+    is_guarded = re.search(view, app.project.text)
     if path and not is_guarded:
         public = OF_WAGTAIL if "wagtail.documents" in settings.text else ("",)
         served = {f"/{path}/{name}/".replace("//", "/"): f"{MEDIA_ROOT}/{name}".strip("/") for name in public}

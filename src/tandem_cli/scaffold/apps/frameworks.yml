@@ -1,5 +1,5 @@
 ---
-# What `tandem new` knows about frameworks, libraries and languages. tables.py describes the fields.
+# What `tandem new` knows about frameworks and libraries. tables.py describes the fields.
 # Of the rows with the kinds `server` and `site`, the first that fits counts. The name "{}" is what has fitted.
 node:
   - {name: Next.js with export, kind: site, packages: [next], config: 'output:\s*.export|next export'}
@@ -92,11 +92,13 @@ other:
     kind: server
     packages: [phoenix]
     environment: {PHX_HOST: "@PUBLIC_NAME@", SECRET_KEY_BASE: "${secret:key_1}${secret:key_2}"}  # 64 characters
+  - {name: Gin, kind: reads port, packages: [gin], code: '\.Run\(\)'}
   - {name: Rails' migrations, kind: migrations, packages: [rails], command: "./bin/rails db:prepare"}
   - {name: Laravel's migrations, kind: migrations, files: [artisan], command: php artisan migrate --force}
   - {name: Phoenix' migrations, kind: migrations, files: [rel/overlays/bin/migrate], command: /app/bin/migrate}
   - {name: Rails' credentials, files: [config/credentials.yml.enc],
      todo: "if it reads them, add the secret {name: master_key, kind: provided} as RAILS_MASTER_KEY"}
+  - {name: /up, kind: health, files: [config/routes.rb], code: rails/health}
   - {name: Sidekiq, kind: queue, packages: [sidekiq], command: bundle exec sidekiq}
   - {name: Solid Queue, packages: [solid_queue], environment: {SOLID_QUEUE_IN_PUMA: "true"}}
   - {name: Laravel's jobs, kind: queue, files: [app/Jobs], command: "php artisan queue:work"}
@@ -104,6 +106,7 @@ other:
   - {name: Laravel's scheduler, files: [artisan], code: '(?m)^\s*(Schedule::|\$schedule->)', todo: "add a part with  command: [php, artisan, schedule:work]"}
   - {name: Sidekiq's connection, kind: needs redis, packages: [sidekiq], environment: {REDIS_URL: "${REDIS_URL}"}}
 any:
+  - {name: "{}", kind: health, code: '\b(?:app|fastify|server)\.(?:get|route)\(\s*["''`](/(?:health[\w/-]*|up))["''`]'}
   - name: "{}"
     kind: postgres
     packages: [pg, postgres, pg-promise, slonik, psycopg, psycopg2, psycopg2-binary, asyncpg, pg8000, postgrex, pgx, pq, postgresql,
@@ -123,35 +126,3 @@ any:
     packages: [nodemailer, stripe, openai, got, node-fetch, next-auth, boto3, flask-mail, authlib, "@aws-sdk/client-s3", "@anthropic-ai/sdk",
                anthropic, "@supabase/supabase-js", "@clerk/nextjs", "@neondatabase/serverless", "@vercel/postgres", "@upstash/redis", firebase-admin,
                pika, amqplib, elasticsearch, "@elastic/elasticsearch", pymemcache, meilisearch, resend]
-
-# Projects that releases can't build, by the pattern of their manifest, with the shortest way. The first that fits counts.
-# `site`: it builds only pages, so it can be the documentation of another project.
-languages:
-  - {name: Jekyll, manifest: _config.yml, site: true, way: "Run  bundle exec jekyll build  there, and name @FOLDER@/_site instead"}
-  - {name: Hugo, manifest: hugo.*, site: true, way: "Run  hugo  there, and name @FOLDER@/public instead"}
-  - {name: Ruby on Rails, manifest: bin/rails, way: "Create a Dockerfile: cd @FOLDER@ && bundle add dockerfile-rails && bin/rails generate dockerfile"}
-  - name: Ruby
-    manifest: Gemfile
-    way: "Write a Dockerfile such as:\nFROM ruby:3.4\nWORKDIR /app\nCOPY . .\nRUN bundle install\nEXPOSE 9292\nCMD bundle exec rackup -E production"
-  - name: PHP with Composer
-    manifest: composer.json
-    way: "Write a Dockerfile such as:\nFROM php:8.4-apache\nCOPY --from=composer:2 /usr/bin/composer /usr/bin/\n\
-      RUN apt-get update && apt-get install -y libpq-dev unzip npm && docker-php-ext-install pdo_pgsql && a2enmod rewrite\nWORKDIR /var/www\nCOPY . .\n\
-      RUN composer install --no-dev && rmdir html && ln -s $(ls -d public || echo .) html\n\
-      RUN if [ -f package.json ]; then npm install && npm run build --if-present; fi\nEXPOSE 80"
-  - {name: PHP, manifest: index.php, way: "Write a Dockerfile such as:\nFROM php:8.4-apache\nCOPY . /var/www/html\nEXPOSE 80"}
-  - {name: Java with Maven, manifest: pom.xml, way: "Run  mvn package  there, and name the jar in @FOLDER@/target instead"}
-  - {name: Java with Gradle, manifest: build.gradle*, way: "Run  ./gradlew build  there, and name the jar in @FOLDER@/build/libs instead"}
-  - name: .NET
-    manifest: "*.[cf]sproj"
-    way: "Write a Dockerfile such as:\nFROM mcr.microsoft.com/dotnet/sdk:@VERSION@ AS build\nCOPY . /src\nRUN dotnet publish /src/@MANIFEST@ -o /app\n\
-      FROM mcr.microsoft.com/dotnet/aspnet:@VERSION@\nWORKDIR /app\nCOPY --from=build /app .\nENV ASPNETCORE_URLS=http://+:8080\nEXPOSE 8080\n\
-      CMD [\"dotnet\", \"@STEM@.dll\"]"
-  - {name: Elixir with Phoenix, manifest: "lib/*_web.ex", way: "Create a Dockerfile: cd @FOLDER@ && mix phx.gen.release --docker"}
-  - name: Elixir
-    manifest: mix.exs
-    way: "Write a Dockerfile such as:\nFROM elixir:1.18\nENV MIX_ENV=prod RELEASE_TMP=/tmp\nWORKDIR /app\nCOPY . .\n\
-      RUN mix local.hex --force && mix deps.get && mix release --path /release\nCMD exec $(ls /release/bin/* | head -n 1) start"
-  - {name: Rust, manifest: Cargo.toml, way: "Run  cargo build --release  there, on Linux, and name the program in @FOLDER@/target/release instead"}
-  - {name: Go, manifest: go.mod, way: "Build it: GOOS=linux GOARCH=amd64 CGO_ENABLED=0 go build -C @FOLDER@ -o @GO_NAME@ @GO_MAIN@"}
-  - {name: MkDocs, manifest: mkdocs.yml, site: true, way: "Run  mkdocs build  there, and name @FOLDER@/site instead"}

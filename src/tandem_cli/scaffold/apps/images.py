@@ -4,10 +4,9 @@ from __future__ import annotations
 
 import re
 
-from tandem_cli.scaffold import images
 from tandem_cli.scaffold.apps import deciding, processes, stores
 from tandem_cli.scaffold.apps.application import Application
-from tandem_cli.scaffold.dockerfile import Stage, read_stage
+from tandem_cli.scaffold.images import Stage, is_below, obstacles, read_stage
 
 INSTALLED = re.compile(r"(?:apt-get|apt|apk|dnf|yum)\b[^&;\n]*? (?:install|add) ([^&;\n]*)")
 # Hosts have these, or releases don't need them.
@@ -24,24 +23,19 @@ def decide(app: Application, file: str) -> Application:
     app.language = next((name for name, packages in project.packages.items() if packages), "other")
     for place in (place for branch in ("manifest", "lock", "project") for place in app.signs.places(branch)):
         app.use(*place)  # the image builds them in its own way
-    for name in (name for name, value in stage.variables.items() if value and "SECRET" not in name):
-        app.use("variable", name)
+    for name, value in stage.variables.items():
+        if value and "SECRET" not in name:
+            app.use("variable", name)
     if file != "Dockerfile":
         app.set("build.dockerfile", file, "the project's folder is taken for its context")
     for row in app.take("server", "site")[:1]:
         deciding.apply(app, row if app.language == "other" else row._replace(environment={}, todo=""))
     _add_folders(app, stage)
-    for line in app.declared("web")[:1]:
-        if not re.search("(?m)^(CMD|ENTRYPOINT) ", stage.text):
-            processes.start(app, line.text, app.use(*line.place))
-        else:  # the line may be meant for a buildpack, whose files are elsewhere
-            say = app.todo if processes.steps(app, line.text)[1:] else app.note
-            say(f"{line.place[0]}: the image's own command runs instead of  {line.text}", *line.place)
-    _add_port(app, stage, file)
+    _start(app, stage, file)
     processes.add_declared(app)
-    if "rails" in project.packages["other"]:
-        _add_rails(app)
-    else:
+    if {"rails", "pg"} <= project.packages["other"].keys():
+        _add_database_of_rails(app)
+    elif "rails" not in project.packages["other"]:
         stores.add_database(app)
     if app.get("database"):
         app.set("database.as_owner", True, "an image may change its tables when it starts")
@@ -49,52 +43,50 @@ def decide(app: Application, file: str) -> Application:
 
 
 def _add_folders(app: Application, stage: Stage) -> None:
-    for name in images.stored(stage):
+    for name in stage.stored:
         stores.volume(app, name, "a VOLUME of the image")
-    for name in images.writable(stage, app.project.folder):
-        if f":{name.rpartition('/')[0]}:" not in str(app.get("volumes")):
+    for name in stage.writable(app.project.folder):
+        if not is_below(name, app.folders):
             app.add("writable", name, "the image writes there")
 
 
-def _add_port(app: Application, stage: Stage, file: str) -> None:
-    reads_port = app.signs.get("variable", "PORT") or "PORT" in stage.text
-    if (port := images.exposed(stage)) and "${PORT}" not in str(app.get("command")):
-        app.set("container_port", port, f"{file}: EXPOSE")
-    elif not reads_port and "${PORT}" not in str(app.get("command")):
-        app.todo(
-            f"{file} has no EXPOSE: add container_port. For a worker, remove `port`, `routes` and `health`"
-        )
-    is_fpm = "fpm" in stage.base and not re.search("nginx|caddy", stage.text)
-    if is_fpm or re.search(r"s6-overlay|linuxserver|serversideup", stage.base + stage.text):
-        app.todo("an image with s6-overlay, or only php-fpm, does not run here: see docs/how-to/images.md")
+def _start(app: Application, stage: Stage, file: str) -> None:
+    """Set the command, if the image has none, and the port."""
+    line = app.web_line()
+    if line and not re.search("(?m)^(CMD|ENTRYPOINT) ", stage.text):
+        processes.start(app, line.text, app.use(*line.place))
+    elif line:  # it may be meant for a buildpack, whose files are elsewhere
+        say = app.todo if len(processes.steps(app, line.text)) > 1 else app.note
+        say(f"{line.place[0]}: the image's own command runs instead of  {line.text}", *line.place)
+    is_told = "${PORT}" in str(app.get("command"))
+    if stage.port and not is_told:
+        app.set("container_port", stage.port, f"{file}: EXPOSE")
+    elif not (is_told or app.signs.get("variable", "PORT") or re.search(r"\bPORT\b", stage.text)):
+        app.todo(f"{file} has no EXPOSE: add container_port. A worker has no `port`, `routes` and `health`")
+    for text in obstacles(stage):
+        app.todo(text)
 
 
-def _add_rails(app: Application) -> None:
-    if "rails/health" in app.project.read("config/routes.rb"):
-        app.set("health", "/up", "config/routes.rb")
-    if "pg" in app.project.packages["other"]:
-        stores.postgres(app, "its Gemfile has pg", has_tls=True)
-        stores.add_database(app, can_use=True, is_libpq=True)
-        production = "".join(
-            re.findall(r"(?ms)^production:(.*?)(?=^\w|\Z)", app.project.read("config/database.yml"))
-        )
-        for name in re.findall(r"(?m)^  (?!primary|variables)([a-z]\w*):\s*$", production):
-            app.add("database.others", name, "config/database.yml")
+def _add_database_of_rails(app: Application) -> None:
+    """Add Postgres, whose address Rails reads itself, with the further databases for production."""
+    stores.postgres(app, "its Gemfile has pg", has_tls=True)
+    stores.add_database(app, can_use=True, is_libpq=True)
+    production = re.findall(r"(?ms)^production:(.*?)(?=^\w|\Z)", app.project.read("config/database.yml"))
+    for name in re.findall(r"(?m)^  (?!primary|variables)([a-z]\w*):\s*$", "".join(production)):
+        app.add("database.others", name, "config/database.yml")
 
 
 def name_unused(app: Application, file: str) -> None:
     """Say that a Dockerfile is not used. That is a TODO if the image has what the entry may lack."""
     stage = read_stage(app.project.folder / file)
-    names = {name: 0 for line in INSTALLED.findall(stage.text) for name in line.split()}
-    starts = (
-        re.findall(r"(?m)^(?:CMD|ENTRYPOINT) (.*\bpython.*\.py\b.*)", stage.text) if app.get("wsgi") else []
-    )
+    names = dict.fromkeys(" ".join(INSTALLED.findall(stage.text)).split())
+    module = (app.get("wsgi") or "").partition(":")[0]
+    scripts = re.findall(r"(?m)^(?:CMD|ENTRYPOINT) .*\bpython.*?([\w/-]+)\.py\b", stage.text)
+    others = [name for name in scripts if module and not name.replace("/", ".").endswith((module, "manage"))]
     found = {
         "installs {} (see `packages`)": [name for name in names if not USUAL.fullmatch(name)],
-        "keeps data in {} (see `volumes`)": [] if app.get("volumes") else images.stored(stage),
-        "starts {} (see `command`)": [
-            line for line in starts if not re.search(rf"\b({app.get('wsgi').split(':')[0]}|manage)\.py", line)
-        ],
+        "keeps data in {} (see `volumes`)": [] if app.folders else stage.stored,
+        "starts {}.py (see `command`)": others,
     }
     more = "".join(f"; it {text.format(', '.join(items))}" for text, items in found.items() if items)
     say = app.todo if more and not app.get("static") else app.note

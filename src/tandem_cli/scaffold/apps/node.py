@@ -7,12 +7,12 @@ import re
 import shlex
 from pathlib import Path
 
-from tandem_cli.scaffold.application import label
 from tandem_cli.scaffold.apps import deciding, node_locks, processes, shell, sites, stores, variables
 from tandem_cli.scaffold.apps.application import NO_COMMAND, Application
 from tandem_cli.scaffold.apps.platforms import Declared, declared
 from tandem_cli.scaffold.apps.project import NotReady, Project, is_workspace, read_package, section
 from tandem_cli.scaffold.apps.tables import Framework
+from tandem_cli.scaffold.catalog import label
 
 STARTS = ("start:prod(uction)?", "serve:ssr.*", "start", "prod", "serve", "server")  # scripts, in this order
 MAINS = ("server.js", "index.js", "app.js", "src/server.js")
@@ -31,8 +31,6 @@ def start_line(project: Project) -> tuple[Declared | None, str]:
     names = [name for pattern in STARTS for name in project.scripts if re.fullmatch(pattern, name)]
     own = (Declared(("package.json", "scripts", name), f"npm run {name}") for name in names)
     for line in (*declared(project.signs, "web"), *own):
-        if "start" not in project.scripts and re.fullmatch("(npm|yarn) (run )?start", line.text):
-            line = line._replace(text="node server.js")  # as npm does
         last = shell.VARIABLES.sub("", "".join(shell.steps_of(line.text, project.scripts)[-1:]), count=1)
         if last and not DEVELOPMENT.fullmatch(last):
             return line, last
@@ -61,14 +59,15 @@ def member(project: Project) -> str:
     apps = [name for name in project.signs.names("project") if _is_app(project.folder / name)]
     words = set(re.findall(r"[\w@][\w/.-]*", start_line(project)[1]))
     named = [name for name in apps if words & {name, str(read_package(project.folder / name)["name"])}]
-    found = named or apps if leads_elsewhere(project) else []
-    if found[1:]:
+    found = (named or apps) if leads_elsewhere(project) else []
+    if len(found) > 1:
         folders = ", ".join(str(project.folder / name) for name in found)
         raise NotReady(f"Name one of these folders, and then each other one that it needs: {folders}")
-    for name in project.signs.names("project") if is_workspace(project.folder) else ():
-        if name not in apps and project.glob(f"{name}/package.json"):
-            project.signs.use("project", name)  # a library, which the build of the workspace has
-    return "".join(found)
+    if is_workspace(project.folder):
+        for name in project.signs.names("project"):
+            if name not in apps and project.glob(f"{name}/package.json"):
+                project.signs.use("project", name)  # a library, which the build of the workspace has
+    return found[0] if found else ""
 
 
 def _is_app(folder: Path) -> bool:
@@ -78,11 +77,11 @@ def _is_app(folder: Path) -> bool:
     return bool(is_own) and (has_start or any(any(folder.glob(pattern)) for pattern in OF_APPS))
 
 
-def decide(project: Project) -> Application:
-    """Return the application of a project for Node.js. Raises `NotReady`."""
+def decide(app: Application) -> Application:
+    """Complete the application of a project for Node.js. Raises `NotReady`."""
+    project, app.language, app.path = app.project, "node", app.project.root
     row, (line, last) = framework(project), start_line(project)
-    name = label(str(project.package["name"] or project.folder.resolve().name).rpartition("/")[2], "app")
-    app = Application(project=project, name=name, path=project.root, language="node")
+    app.name = label(str(project.package["name"]).rpartition("/")[2], app.name)
     app.use("manifest", "package.json")
     is_bot = "worker" in [one.kind for one in app.take("server", "site", "worker")] or app.declared("process")
     has_page = project.glob("index.html") and ".listen(" not in project.text
@@ -122,33 +121,29 @@ def _start(app: Application, row: Framework | None, line: Declared | None) -> No
     words = app.keys["command"]
     if re.search(r"\bnext start(?!.* (-H|--hostname)\b)[^&;]*$", " ".join(words)):
         # Otherwise it lists the host's addresses, which the sandbox does not allow.
-        words += ["--hostname", "127.0.0.1"] if words[0] != "sh" else [f"{words.pop()} --hostname 127.0.0.1"]
+        if words[0] == "sh":
+            words[-1] += " --hostname 127.0.0.1"
+        else:
+            words += ["--hostname", "127.0.0.1"]
     if not row or not row.environment:  # the others read PORT themselves
         variables.check_port(app)
 
 
 def add_build(app: Application, tool: str, row: Framework | None = None) -> None:
     """Add the scripts of package.json to the build, unless releases run exactly these anyway."""
-    project, scripts = app.project, app.project.scripts
+    project, scripts, is_node = app.project, app.project.scripts, app.language == "node"
     own = [name for name in ("heroku-postbuild", "build") if name in scripts][:1]
-    names = ["postinstall"] * ("postinstall" in scripts and app.language == "node") + own
+    names = ["postinstall", *own] if is_node and "postinstall" in scripts else own
+    # The text of these scripts, and of those that they name.
     lines = " ".join(scripts.get(f"{when}{name}", "") for name in names for when in ("pre", "", "post"))
     lines += "".join(f" {scripts.get(name, '')}" for name in re.findall(r"[\w:-]+", lines))
-    commands, is_usual = (
-        [[tool, "run", name] for name in names],
-        app.language == "node" and own != ["heroku-postbuild"],
-    )
+    commands, is_usual = [[tool, "run", name] for name in names], is_node and own != ["heroku-postbuild"]
     if project.root != project.folder:
-        of_root, up = (
-            section(read_package(project.root), "scripts"),
-            os.path.relpath(project.root, project.folder),
-        )
-        chosen = (
-            ["--filter", f"{project.package['name'] or '{.}'}..."] if tool == "pnpm" else ["--prefix", up]
-        )
-        every = ["--workspaces"] * (tool == "npm" and "build" not in of_root)
-        commands, is_usual = [[tool, *chosen, *every, "--if-present", "run", "build"]], not of_root
-    downloads = [one for one in project.frameworks("node", "download") if app.use("framework", one.name)]
+        of_root = section(read_package(project.root), "scripts")
+        commands, is_usual = [_workspace_build(project, tool, "build" in of_root)], not of_root
+    downloads = project.frameworks("node", "download")
+    for one in downloads:
+        app.use("framework", one.name)
     before = [one.build.split() for one in downloads if one.build not in lines]
     after = [row.build.split()] if row and row.build and not own else []
     if not is_usual or before or after or app.get("build.commands"):
@@ -156,13 +151,20 @@ def add_build(app: Application, tool: str, row: Framework | None = None) -> None
             app.add("build.commands", words, "package.json", first=True)
     if downloads or re.search(r"\bp?npm\b[^&;]* (install|ci|i)\b", lines):
         app.set("build.network", True, f"it downloads {downloads[0].name if downloads else 'packages'}")
-    if found := re.search(r"\b(yarn|bunx?)\s", lines):
-        app.todo(f"builds have no {found[1]}: write {tool} instead in the scripts of the build")
+    node_locks.check_tools(app, lines, tool)
     if re.search(r"migrate|db[: ]push|check-db", lines):
-        app.todo(
-            "builds can't reach the database: write build.commands without the step that belongs in `migrate`"
-        )
+        app.todo("builds can't reach the database: write build.commands without the step for `migrate`")
     app.use("script", "heroku-postbuild")
     for name in app.signs.names("project"):
         if re.search(rf"\b{re.escape(name)}\b", f"{lines} {app.get('command')}"):
             app.use("project", name)
+
+
+def _workspace_build(project: Project, tool: str, has_script: bool) -> list[str]:
+    """Return the command that builds a member and its libraries. `has_script`: the root has one for that."""
+    if tool == "pnpm":
+        options = ["--filter", f"{project.package['name'] or '{.}'}..."]
+    else:
+        options = ["--prefix", os.path.relpath(project.root, project.folder)]
+        options += [] if has_script else ["--workspaces"]
+    return [tool, *options, "--if-present", "run", "build"]

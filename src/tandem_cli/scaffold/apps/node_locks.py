@@ -11,6 +11,7 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.builds.inputs impo
 from ansible_collections.tandem.platform.plugins.plugin_utils.projects import asked_versions, layout
 from ansible_collections.tandem.platform.plugins.plugin_utils.projects.texts import read_text
 
+from tandem_cli.scaffold.apps.application import Application
 from tandem_cli.scaffold.apps.project import NotLocked, NotReady, Project, read_package, section
 
 DEBIAN = int(asked_versions.NODES[0])
@@ -42,25 +43,29 @@ def package_manager(project: Project) -> str:
     lock = usable[-1 if named == "pnpm" else 0]
     tool = str(layout.NODE_LOCKS[lock])
     signs.use("lock", lock)
+    # A lock of pnpm beside another one is usually the one that was imported from it.
+    say = signs.note if tool == "pnpm" else signs.todo
     for other in (name for name in locks if name != lock and tool != named):
-        text = (
-            f"releases install {lock}. If {other} has newer versions, remove {lock}, and run tandem new again"
-        )
-        (signs.note if tool == "pnpm" else signs.todo)(text, "lock", other)
+        step = f"If {other} has newer versions, remove {lock}, and run tandem new again"
+        say(f"releases install {lock}. {step}", "lock", other)
     if tool == "pnpm" and re.match(r"lockfileVersion: '?[1-6]\.", read_text(root / lock)):
-        signs.todo(
-            f"{lock} is of pnpm 8 or older. Convert it: npx pnpm@9 install --lockfile-only --dir {root}"
-        )
+        command = f"npx pnpm@9 install --lockfile-only --dir {shlex.quote(str(root))}"
+        signs.todo(f"{lock} is of pnpm 8 or older. Convert it: {command}")
     return tool
+
+
+def check_tools(app: Application, scripts: str, tool: str) -> None:
+    """Add a TODO if the scripts of a build start Yarn or Bun. `tool`: the one that builds have."""
+    if found := re.search(r"\b(yarn|bunx?)\s", scripts):
+        app.todo(f"builds have no {found[1]}: write {tool} instead in the scripts of the build")
 
 
 def _not_locked(project: Project) -> NotReady:
     root, locks, place = project.root, project.signs.names("lock"), shlex.quote(str(project.root))
     members, settings = read_package(root).get("workspaces"), root / layout.PNPM_WORKSPACE
     if locks == ["bun.lockb"]:
-        return NotReady(
-            f"Save its lock as text: bun install --cwd {place} --save-text-lockfile --lockfile-only"
-        )
+        command = f"bun install --cwd {place} --save-text-lockfile --lockfile-only"
+        return NotReady(f"Save its lock as text: {command}")
     if locks and members and not settings.exists():
         listed = json.dumps(members.get("packages") if isinstance(members, dict) else members)
         return NotReady(f"Write into {settings}, for pnpm:\npackages: {listed}\nlinkWorkspacePackages: true")
@@ -68,9 +73,6 @@ def _not_locked(project: Project) -> NotReady:
         return NotLocked(root)
     if (root / "npm-shrinkwrap.json").exists():
         return NotReady(f"Rename its lock: mv {place}/npm-shrinkwrap.json {place}/package-lock.json")
-    tool = (
-        "pnpm install --lockfile-only --dir"
-        if settings.exists()
-        else "npm install --package-lock-only --prefix"
-    )
-    return NotReady(f"Create the lock of its packages: {tool} {place}")
+    if settings.exists():
+        return NotReady(f"Create the lock of its packages: pnpm install --lockfile-only --dir {place}")
+    return NotReady(f"Create the lock of its packages: npm install --package-lock-only --prefix {place}")

@@ -66,10 +66,9 @@ def meaning(place: Place) -> tuple[str, str]:
 def declared(signs: Signs, role: str) -> list[Declared]:
     """Return the signs with a meaning, without using them."""
     found = []
-    for place in (place for name in table("platforms")["files"] for place in signs.places(name)):
-        if meaning(place)[0] == role and (value := signs.get(*place)) not in (None, {}, []):
+    for place in (place for file in table("platforms")["files"] for place in signs.places(file)):
+        (kind, name), value = meaning(place), signs.get(*place)
+        if kind == role and value not in (None, {}, []):
             text = " && ".join(map(str, value)) if isinstance(value, list) else str(value)
-            found.append(
-                Declared(place, text.lower() if isinstance(value, bool) else text, meaning(place)[1])
-            )
+            found.append(Declared(place, text.lower() if isinstance(value, bool) else text, name))
     return found

@@ -11,6 +11,7 @@ from tandem_cli.scaffold.apps import shell
 from tandem_cli.scaffold.apps.application import SERVICE, Application
 from tandem_cli.scaffold.apps.platforms import Declared
 from tandem_cli.scaffold.apps.project import section
+from tandem_cli.scaffold.apps.tables import Framework
 from tandem_cli.scaffold.signs import Entry, describe
 
 # They write files, which only a build can.
@@ -19,6 +20,7 @@ MIGRATION = re.compile(r"migrat|upgrade|\bdb[: ](push|prepare|setup)")
 INSTALLS = re.compile(r"(python3? -m )?(pip3?|uv|poetry|pipenv|p?npm|yarn|bun) (install|ci|i|sync)\b.*|yarn")
 SCHEDULER = re.compile(r"(?<![a-z])((celery)?beat|clock|cron|scheduler?)(?![a-z])")
 FOR_DEVELOPMENT = re.compile(r"\b(runserver|flask( --?\w+( \S+)?)* run|nodemon|reload|watch)\b| dev($| -)")
+# Of Debian, without the servers that the platform has.
 PACKAGE = re.compile(r"(?!nginx|postgresql($|-\d)|haproxy|redis($|-server)|rabbitmq)[a-z0-9][a-z0-9+.-]+")
 TOOLS = ("npm", "pnpm", "yarn", "bun", "deno", "turbo", "nx", "lerna", "make", "bin/start-nginx")
 
@@ -40,13 +42,13 @@ def start(app: Application, line: str, source: str) -> None:
 def sorted_out(app: Application, given: list[str], source: str, is_release: bool = False) -> list[str]:
     """Add the steps that belong to the build or the migration to their keys, and return the others."""
     others = []
-    for step in given:
+    for step in (step for step in given if not INSTALLS.fullmatch(step)):
         is_build = OF_BUILD.search(step) and app.source == "app"
         if MIGRATION.search(step) or (is_release and not is_build):
             app.add("database.migrate", step, source)  # a list of steps until `finish`
         elif is_build:
             app.add("build.commands", shell.one_command([step]), source)
-        elif not INSTALLS.fullmatch(step):
+        else:
             others.append(step)
     return others
 
@@ -63,38 +65,44 @@ def set_command(app: Application, entry: Entry, given: list[str], source: str) -
 
 
 def _check_programs(app: Application, given: list[str]) -> None:
-    package = app.project.package
-    for program in shell.programs(" && ".join(given)) if app.source == "app" else ():
+    """Add a TODO for each program in these steps that a release does not have."""
+    if app.source == "image":
+        return
+    for program in shell.programs(" && ".join(given)):
         names = {program, f"{program}-cli", f"@{program}js/cli", f"@{program}/cli"}
-        if names & section(package, "dependencies").keys():
+        if names & section(app.project.package, "dependencies").keys():
             continue
         if program in TOOLS or re.match(r"pm2|/(?!usr/|bin/)", program):
-            app.todo(
-                f"a running release has no {program}: write the commands without it, or use a Dockerfile"
-            )
-        for name in names & section(package, "devDependencies").keys():
-            app.todo(
-                f"releases are without devDependencies: move {name} to `dependencies`, and update the lock"
-            )
+            app.todo(f"a running release has no {program}: write the commands without it, or a Dockerfile")
+        for name in names & section(app.project.package, "devDependencies").keys():
+            app.todo(f"releases have no devDependencies: move {name} to `dependencies`, and update the lock")
 
 
 def add_declared(app: Application) -> None:
     """Add all but the server: release steps, builds, further processes, packages and the health page."""
     for one in app.declared("release"):
         sorted_out(app, steps(app, one.text), app.use(*one.place), is_release=True)
-    for one in app.declared("build") if app.source == "app" else ():
-        given = steps(app, one.text)
-        if ".sh" not in str(given) and not sorted_out(app, given, describe(one.place)):
-            app.use(*one.place)
-    for one in app.declared("packages") if app.source == "app" else ():
-        names = [name for name in one.text.split(" && ") if name != "..."]
-        for name in names if all(map(PACKAGE.fullmatch, names)) else ():
-            app.add("packages", name, app.use(*one.place).partition(":")[0])
+    if app.source == "app":
+        _add_build(app)
     for one in app.declared("health"):
         if app.is_web and re.fullmatch(r"/[\w./-]*", one.text):
             app.set("health", one.text, app.use(*one.place))
     for one in (*app.declared("process"), *app.declared("timer")):
         _add_part(app, one)
+
+
+def _add_build(app: Application) -> None:
+    """Add the declared steps of the build, and packages. A sign stays unused unless all of it is understood."""
+    for one in app.declared("build"):
+        given = steps(app, one.text)
+        if ".sh" not in str(given) and not sorted_out(app, given, describe(one.place)):
+            app.use(*one.place)
+    for one in app.declared("packages"):
+        names = [name for name in one.text.split(" && ") if name != "..."]
+        if all(map(PACKAGE.fullmatch, names)):
+            for name in names:
+                app.add("packages", name, one.place[0])
+            app.use(*one.place)
 
 
 def _add_part(app: Application, line: Declared) -> None:
@@ -118,30 +126,36 @@ def _add_part(app: Application, line: Declared) -> None:
 
 def finish(app: Application) -> None:
     """Add the migrations of the project's tool, and name the workers that it may lack."""
-    entries = [app, *(part for _, part in app.parts)]
-    commands = " ".join(word for entry in entries for word in entry.keys.get("command", ()))
-    for row in app.take("migrations")[:1]:
-        target = re.search(r"\b[a-zA-Z_][\w.]*:[a-zA-Z_]\w*(\(\))?|$", app.get("wsgi") or commands)
-        command = row.command.replace("@WSGI@", shlex.quote(target[0] if target and target[0] else "app"))
-        # An image need not have the tools of npm or pip.
-        if not app.get("database") or (app.source == "image" and row.language != "other"):
-            app.todo(f"unless it migrates its database when it starts, something must run  {command}")
-        elif not MIGRATION.search(str(app.get("database.migrate"))):
-            app.add("database.migrate", command, row.name)
-            if row.todo:
-                app.todo(row.todo)
+    parts = [part.keys for _, part in app.parts]
+    commands = " ".join(word for keys in (app.keys, *parts) for word in keys.get("command", ()))
+    if tools := app.take("migrations"):
+        _add_migration(app, tools[0], app.get("wsgi") or commands)
     if given := app.get("database.migrate"):
         app.set("database.migrate", shell.one_command(given), app.sources["database.migrate"])
         _check_programs(app, given)
     for name in app.signs.names("script"):
         if all(step in commands for step in steps(app, app.project.scripts[name])):
             app.use("script", name)
-    has_worker = not app.is_web or any(not part.keys.keys() & {"run_on", "schedule"} for part in entries[1:])
-    if (rows := app.take("queue")) and not has_worker:
-        files = [
-            name for name, text in app.project.sources.items() if re.search(r"\bCelery\(|import celery", text)
-        ]
-        file = min(files, key=lambda name: "celery" not in name, default="MODULE")
-        module = re.sub(rf"^(src|{app.get('working_dir')})/|(/__init__)?\.py$", "", file).replace("/", ".")
-        command = f"command: [{', '.join(rows[0].command.replace('@MODULE@', module).split()) or '...'}]"
-        app.todo(f"{rows[0].name} needs a worker: add an entry with  part_of: {SERVICE}  and  {command}")
+    has_worker = not app.is_web or any("run_on" not in keys and "schedule" not in keys for keys in parts)
+    if (queues := app.take("queue")) and not has_worker:
+        words = queues[0].command.replace("@MODULE@", _celery_module(app)).split() or ["..."]
+        keys = f"part_of: {SERVICE}  and  command: [{', '.join(words)}]"
+        app.todo(f"{queues[0].name} needs a worker: add an entry with  {keys}")
+
+
+def _add_migration(app: Application, tool: Framework, commands: str) -> None:
+    target = re.search(r"\b[a-zA-Z_][\w.]*:[a-zA-Z_]\w*(\(\))?", commands)
+    command = tool.command.replace("@WSGI@", shlex.quote(target[0] if target else "app"))
+    # An image need not have the tools of npm or pip.
+    if not app.get("database") or (app.source == "image" and tool.language != "other"):
+        app.todo(f"unless it migrates its database when it starts, something must run  {command}")
+    elif not MIGRATION.search(str(app.get("database.migrate"))):
+        app.add("database.migrate", command, tool.name)
+        if tool.todo:
+            app.todo(tool.todo)
+
+
+def _celery_module(app: Application) -> str:
+    files = [name for name, text in app.project.sources.items() if re.search(r"Celery\(|import celery", text)]
+    file = min(files, key=lambda name: "celery" not in name, default="MODULE")
+    return re.sub(rf"^(src|{app.get('working_dir')})/|(/__init__)?\.py$", "", file).replace("/", ".")

@@ -96,14 +96,20 @@ class Project:
         """The scripts of its package.json."""
         return section(self.package, "scripts")
 
+    @property
+    def dockerfile(self) -> str:
+        """The path of its Dockerfile; empty if it has none."""
+        return next(iter(self.glob(*DOCKERFILES)), "")
+
 
 def collect(folder: Path) -> Project:
     """Return the project in a folder. Raises `NotReady` if its package.json can't be read."""
+    # A folder with a lock is not a member of a workspace above it.
     above = () if any((folder / name).exists() for name in LOCKS) else folder.resolve().parents
-    project = Project(folder, next(filter(is_workspace, above), folder), read_package(folder))
+    package = read_package(folder)
+    project = Project(folder, next(filter(is_workspace, above), folder), package)
     _read_sources(project)
-    languages = tables.table("frameworks")["languages"]
-    others = project.glob(*(one["manifest"] for one in languages))
+    others = project.glob(*(one.manifest for one in tables.languages()))
     inner = project.glob(*(f"{depth}{name}" for depth in ("*/", "*/*/") for name in INNER))
     names = {
         "manifest": [*project.glob(*layout.PYTHON_FILES, "package.json", *DOCKERFILES, *COMPOSE), *others],
@@ -117,14 +123,9 @@ def collect(folder: Path) -> Project:
     for read in _variables(project):
         place = ("variable", read.name)
         project.signs.collect([*project.signs.get(*place, default=[]), read], *place)
-    texts = map(project.read, project.glob(*(one["manifest"] for one in languages if "site" not in one)))
-    words = re.findall(r"[\w.-]+", re.sub(r"(?m)^\s*#.*", "", "\n".join(texts).lower()))
-    of_node = section(project.package, "dependencies") | section(project.package, "devDependencies")
-    project.packages = {
-        "other": dict.fromkeys(words, ""),
-        "python": _python_packages(folder),
-        "node": of_node,
-    }
+    project.packages["other"] = _other_packages(project)
+    project.packages["python"] = _python_packages(folder)
+    project.packages["node"] = section(package, "dependencies") | section(package, "devDependencies")
     _find_frameworks(project)
     return project
 
@@ -159,20 +160,21 @@ def _read_sources(project: Project) -> None:
             is_for_browsers = re.search(r"(^|/)(static|assets|public)/.*js$", name)
             if path.is_file() and path.stat().st_size < LONGEST and not is_for_browsers:
                 project.sources[name] = read_text(path)
-    for name in (name for name in project.sources if name.endswith(".py")):
+    for name, text in project.sources.items():
         with suppress(SyntaxError, ValueError, RecursionError), warnings.catch_warnings(action="ignore"):
-            project.trees[name] = ast.parse(project.sources[name])
+            if name.endswith(".py"):
+                project.trees[name] = ast.parse(text)
     project.text = "\n".join(text for name, text in project.sources.items() if not OF_TOOLS.match(name))
     config = "\n".join([*map(project.read, project.glob(*CONFIGS)), project.scripts.get("build", "")])
     project.config = re.sub(r"(?m)(^|\s)//.*|^\s*/?\*.*", "", config)
 
 
 def _variables(project: Project) -> Iterator[reads.Read]:
-    prefix = reads.PREFIX.search(project.text) if "flask" in project.text else None
+    prefix = reads.flask_prefix(project.text)
     for name, text in project.sources.items():
         if not OF_TOOLS.match(name) and re.search(r"(?i)env|config|settings|secret|\$\{", text):
             if name in project.trees:
-                yield from reads.in_python(name, project.trees[name], prefix[1] or "FLASK" if prefix else "")
+                yield from reads.in_python(name, project.trees[name], prefix)
             else:
                 yield from reads.in_text(name, text)
     for name in filter(EXAMPLE.fullmatch, project.glob("*env*")):
@@ -206,6 +208,13 @@ def _find_frameworks(project: Project) -> None:
                 project.signs.collect(found, "framework", found.name)
 
 
+def _other_packages(project: Project) -> dict[str, str]:
+    """Return all words in the manifests of other languages, which could be names of packages."""
+    manifests = project.glob(*(one.manifest for one in tables.languages() if not one.site))
+    text = re.sub(r"(?m)^\s*#.*", "", "\n".join(map(project.read, manifests)))
+    return dict.fromkeys(re.findall(r"[\w.-]+", text.lower()), "")
+
+
 def _python_packages(folder: Path) -> dict[str, str]:
     """Return the versions of the locked packages by name; before there is a lock, all words that could be names."""
     lock = read_text(folder / lock_commands.lock_file([one.name for one in folder.iterdir()], reader(folder)))
@@ -219,8 +228,6 @@ def python_requirements(folder: Path) -> str:
     names = ("pyproject.toml", *lock_commands.REQUIREMENTS, "Pipfile", "setup.cfg", "setup.py")
     files = [*(folder / name for name in names), *folder.glob("*.dist-info/METADATA")]
     for file in files:
-        included = [
-            (file.parent / name).resolve() for name in re.findall(r"(?m)^-r\s*(\S+)", read_text(file))
-        ]
-        files += [path for path in included if path not in files]
+        included = re.findall(r"(?m)^-r\s*(\S+)", read_text(file))
+        files += [path for name in included if (path := (file.parent / name).resolve()) not in files]
     return re.sub(r"(?m)^\s*#.*", "", "\n".join(map(read_text, files)))

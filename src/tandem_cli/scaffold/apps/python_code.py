@@ -18,6 +18,7 @@ ASGI |= {"FastHTML", "Sanic", "fast_app"}
 ATTRIBUTES = ("app", "application")
 ENTRY_MODULES = ("wsgi", "asgi")
 LIKELY_MODULES = (*ENTRY_MODULES, "app", "main", "application", "api", "server")
+# Calls that start a server for development, or read its settings.
 OF_START = re.compile(
     r"run\w*|serve\w*|\w*_app|app_context|get\w*|int|bool|lower|print|exit|info|basicConfig|\w*[aA]rg\w*"
 )
@@ -31,6 +32,11 @@ class Found(NamedTuple):
     target: str
     is_asgi: bool
 
+    @property
+    def module(self) -> str:
+        """The name of its module."""
+        return self.target.partition(":")[0]
+
 
 class Code(NamedTuple):
     """The modules of a project. `base`: the folder in which its imports begin. `servers`: the likeliest first."""
@@ -43,9 +49,9 @@ class Code(NamedTuple):
 def read_code(trees: Mapping[str, ast.Module]) -> Code:
     """Find the web applications of a project. `trees`: its modules by path."""
     has_source = "src/__init__.py" not in trees and any(name.startswith("src/") for name in trees)
-    for base in ["src"] * has_source + ["."]:
+    for base in ("src", ".") if has_source else (".",):
         if servers := applications(modules := modules_below(trees, base)):
-            start = servers[0].target.partition(":")[0]
+            start = servers[0].module
             if root := import_root(modules, start, *SETTINGS.findall(ast.unparse(modules[start]))):
                 base = posixpath.normpath(f"{base}/{root.replace('.', '/')}")
                 servers = applications(modules := modules_below(trees, base))
@@ -124,9 +130,7 @@ def bound(node: ast.AST) -> list[str]:
     if isinstance(node, ast.ImportFrom):
         return [alias.asname or alias.name for alias in node.names]
     targets = node.targets if isinstance(node, ast.Assign) else [getattr(node, "target", None)]
-    firsts = [
-        target.elts[0] if isinstance(target, ast.Tuple) and target.elts else target for target in targets
-    ]
+    firsts = [one.elts[0] if isinstance(one, ast.Tuple) and one.elts else one for one in targets]
     return [target.id for target in firsts if isinstance(target, ast.Name)]
 
 
@@ -171,11 +175,3 @@ def imported(node: ast.AST) -> list[str]:
 def is_module(modules: Modules, name: str) -> bool:
     """Return whether a name is that of a module or a folder with modules."""
     return any(f"{module}.".startswith(f"{name}.") for module in modules)
-
-
-def evaluated(node: ast.AST) -> Iterator[ast.AST]:
-    """Return the nodes that every import evaluates."""
-    yield node
-    for child in ast.iter_child_nodes(node):
-        if not isinstance(child, ast.FunctionDef | ast.AsyncFunctionDef | ast.Lambda | ast.If | ast.Try):
-            yield from evaluated(child)

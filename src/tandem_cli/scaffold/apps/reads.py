@@ -7,8 +7,6 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from tandem_cli.scaffold.apps.python_code import evaluated
-
 NAME = r"(?!HTTP_X_|PATH_INFO)[A-Z][A-Z0-9_]+"
 COMPUTED = "(computed)"  # a default that is no constant
 # In Python: functions such as os.getenv, env.bool and envint. The strict ones fail without a default.
@@ -20,16 +18,17 @@ SCHEMA = r"(?m)^\s*NAME: (?:(?:z|Env)\s*\.|(?:str|num|bool|url|host|port)\()"
 REST = r"(?:(?!\n\s*[A-Z_]+:)[^;]){0,200}?"
 IN_TEXT = (
     rf"\b[eE]nv\.NAME\b(?! *=[^=]){OTHERWISE}",  # process.env.PORT || 80
-    rf"""(?:env|ENV)\[["']NAME["']\](?! *=[^=]){OTHERWISE}""",
+    rf"""(?:env|ENV)\[["']NAME["']\](?! *=[^=]){OTHERWISE}""",  # ENV["PORT"]
     rf"{CALL}\){OTHERWISE}",  # os.Getenv("PORT")
-    rf"{CALL},\s*{VALUE}",
+    rf"{CALL},\s*{VALUE}",  # env("PORT", 80)
     r"""(?P<strict>ENV\.fetch|fetch_env!|getOrThrow\S*)\(\s*["']NAME["']\s*\)(?! *(\{|do))""",
-    r"(?P<strict>!)[\w.]*env\.NAME\)\s*\{?\s*throw",
-    rf"{SCHEMA}(?:{REST}(?:default[(:]|optional)\s*{VALUE.replace(')]', ']')}|(?P<strict>))",
+    r"(?P<strict>!)[\w.]*env\.NAME\)\s*\{?\s*throw",  # if (!env.KEY) throw
+    rf"{SCHEMA}(?:{REST}(?:default[(:]|optional)\s*{VALUE.replace(')]', ']')}|(?P<strict>))",  # KEY: z.string()
     rf"(?m)^\s*NAME: Joi\.(?:{REST}(?:(?P<strict>required)|default\({VALUE}))?",
     r'env(?:config)?:"NAME',  # a tag in Go
     r"(?m)^[\w .-]+[:=] *\$\{NAME(?::(?P<default>[^}]*))?\}\s*$",  # settings of Spring
 )
+# As in `const {PORT} = process.env`, and in SvelteKit.
 UNPACKED = re.compile(r"""\{([^{}]*)\}\s*(?:= *process\.env\b(?!\.)|(from) ["']\$env/static)""")
 # Settings of Flask that variables replace without naming each: from_prefixed_env(), from_env(prefix="SHOP_").
 PREFIX = re.compile(r"""(?:env\w*\([^()]*prefix[^()=]*= *|from_prefixed_env\()(?:["']([A-Z_]+?)_?["']|\))""")
@@ -44,6 +43,12 @@ class Read(NamedTuple):
     value: str | None = None
     is_required: bool = False
     is_example: bool = False
+
+
+def flask_prefix(code: str) -> str:
+    """Return the prefix of the variables that replace the settings of Flask; empty if none do."""
+    found = PREFIX.search(code) if "flask" in code else None
+    return (found[1] or "FLASK") if found else ""
 
 
 def in_example(file: str, text: str) -> Iterator[Read]:
@@ -70,12 +75,12 @@ def in_text(file: str, text: str) -> Iterator[Read]:
 
 def in_python(file: str, tree: ast.AST, prefix: str = "") -> Iterator[Read]:
     """Return the variables that a module, or a part of one, reads. `prefix`: of those that replace Flask's settings."""
-    always, nodes, code = set(map(id, evaluated(tree))), list(ast.walk(tree)), ast.unparse(tree)
+    always, nodes, code = set(map(id, _evaluated(tree))), list(ast.walk(tree)), ast.unparse(tree)
     otherwise = {id(node.values[0]): node.values[-1] for node in nodes if isinstance(node, ast.BoolOp)}
+    # Such a module can take each of its keys from a variable.
     reads_any = "config" in file and re.search(r"os\.(getenv|environ\.get)\([a-z]\w*\)", code)
-    yield from (
-        Read(f"{prefix}_{name}", file, text.strip("'")) for name, text in OF_FLASK.findall(code) if prefix
-    )
+    if prefix:
+        yield from (Read(f"{prefix}_{name}", file, text.strip("'")) for name, text in OF_FLASK.findall(code))
     for node in nodes:
         if isinstance(node, ast.Subscript) and isinstance(node.ctx, ast.Load) and (name := _name(node.slice)):
             if (is_direct := ast.unparse(node.value).endswith("environ")) or reads_any:
@@ -102,3 +107,11 @@ def _text(default: ast.AST | None) -> str | None:
     if isinstance(default, ast.Constant):
         return "" if default.value is None else str(default.value)
     return COMPUTED if default else None
+
+
+def _evaluated(node: ast.AST) -> Iterator[ast.AST]:
+    """Return the nodes that every import evaluates."""
+    yield node
+    for child in ast.iter_child_nodes(node):
+        if not isinstance(child, ast.FunctionDef | ast.AsyncFunctionDef | ast.Lambda | ast.If | ast.Try):
+            yield from _evaluated(child)

@@ -11,6 +11,7 @@ PORT = re.compile(r"\$PORT\b|\$\{PORT(:?-[^}]*)?\}")
 FIXED_PORT = re.compile(
     r"""((?:\s-[pl]|[-.]port|--listen|\bPORT)[= ]["']?|(?:\s-b|--bind|--listen)[= ]["']?[\w.\[\]:]*:)\d{2,5}\b"""
 )
+EVERY_ADDRESS = re.compile(r"(?<![\d.])0\.0\.0\.0(?!/\d)")  # not in a network, such as 10.0.0.0/8
 # Processes need neither a program that sets variables nor a file with them, and the release has npx's programs.
 NOT_NEEDED = re.compile(
     r"^(exec|env|cross-env|dotenvx?( run)?( -[ef] \S+)* --|(np|bun)x( -y| --yes)?|(pnpm|npm|yarn) exec"
@@ -18,6 +19,7 @@ NOT_NEEDED = re.compile(
 )
 OF_SHELL = re.compile(r"[|&;<>`*]|\$(?!\{PORT\})")
 STEP = re.compile(r"""(?:[^;&'"]|(?<!&)&(?!&)|'[^']*'|"[^"]*"|['"])+""")
+# Such a line can't be split into steps.
 IS_COMPLEX = re.compile(r"(^|[;&] *)(\.|cd|export|if|for|while|source)\s|(?<!\$)[({]\s|\|\|")
 SCRIPT = re.compile(
     r"(?:npm|pnpm|yarn|bun) (?:run(?:-script)? )?(?P<name>[\w:.-]+)(?: --(?= |$))?(?P<arguments> .*)?"
@@ -29,18 +31,15 @@ DEEPEST = 5  # scripts that start scripts
 def steps_of(line: str, scripts: Mapping[str, str], depth: int = 0) -> list[str]:
     """Return the commands of a line, with those of npm's scripts in the place of their names."""
     found = []
-    for step in filter(
-        None, map(str.strip, STEP.findall(line.replace("\n", ";")) if not IS_COMPLEX.search(line) else [line])
-    ):
+    steps = [line] if IS_COMPLEX.search(line) else STEP.findall(line.replace("\n", ";"))
+    for step in filter(None, map(str.strip, steps)):
         variables, command = _without_starters(step)
         called = SCRIPT.fullmatch(command)
         if not called or called["name"] not in scripts or depth > DEEPEST:
             found.append(variables + command)
         elif called["name"] != "build":  # each release runs it
-            lines = (
-                scripts.get(f"pre{called['name']}", ""),
-                scripts[called["name"]] + (called["arguments"] or ""),
-            )
+            name = called["name"]
+            lines = scripts.get(f"pre{name}", ""), scripts[name] + (called["arguments"] or "")
             found += [variables + one for text in lines for one in steps_of(text, scripts, depth + 1)]
     return found
 
@@ -68,7 +67,7 @@ def programs(line: str) -> list[str]:
 
 def with_port(line: str) -> str:
     """Return a line in which a server listens on the port of its instance."""
-    return FIXED_PORT.sub(r"\1${PORT}", PORT.sub("${PORT}", line)).replace("0.0.0.0", "127.0.0.1")  # noqa: S104  # removed, not bound
+    return EVERY_ADDRESS.sub("127.0.0.1", FIXED_PORT.sub(r"\1${PORT}", PORT.sub("${PORT}", line)))
 
 
 def command_of(*steps: str) -> tuple[dict[str, str], list[str]]:

@@ -1,4 +1,4 @@
-"""The knowledge of frameworks.yml and platforms.yml."""
+"""The knowledge in the files of YAML beside this one."""
 
 from __future__ import annotations
 
@@ -33,6 +33,20 @@ class Framework(NamedTuple):
     todo: str = ""
 
 
+class Language(NamedTuple):
+    """A language that releases can't build. `manifest`: a pattern for its file. `way`: the steps for the user.
+
+    `site`: it builds only pages, so it can be the documentation of another project. `version`: a regular expression
+    for the version in the manifest or in .ruby-version, and a default.
+    """
+
+    name: str
+    manifest: str
+    way: str
+    site: bool = False
+    version: Sequence[str] = ("(?!)", "")
+
+
 @cache
 def table(name: str) -> dict[str, Any]:
     """Return the content of a file of YAML beside this one."""
@@ -43,3 +57,8 @@ def frameworks() -> list[Framework]:
     """Return all frameworks and libraries."""
     languages = ("node", "python", "other", "any")
     return [Framework(language=name, **row) for name in languages for row in table("frameworks")[name]]
+
+
+def languages() -> list[Language]:
+    """Return the languages that releases can't build."""
+    return [Language(**row) for row in table("languages")["languages"]]

@@ -12,10 +12,11 @@ from tandem_cli.scaffold.apps.reads import COMPUTED, Read
 
 # Variables that the platform, systemd or a bundler sets.
 PROVIDED = (
-    r"(BROKER|VALKEY)_\w+|DATABASE_(DSN|POOL)|HOME|HOST_NAME|PATH|PLATFORM|SERVICE_NAME|SITE|USER|NODE_ENV"
+    r"(BROKER|VALKEY)_\w+|DATABASE_(DSN|POOL)|HOME|HOST_NAME|NODE_ENV|PATH|PLATFORM|SERVICE_NAME|SITE|USER"
 )
 # Words before a name that still mean the application itself, and not another server such as STRIPE.
 OWN = "APP|DJANGO|FLASK|NUXT|NEXT|PUBLIC|VITE|PAYLOAD|RAILS"
+# Keys that only the application itself checks, so any random value will do.
 KEY_FOR = (
     "ACCESS|ADMIN|API_TOKEN|AUTH|BETTER|COOKIE|CSRF|HASH|JWT|NEXTAUTH|REFRESH|SESSION|TOKEN|TRANSFER|WTF"
 )
@@ -23,11 +24,13 @@ GENERATED = (
     rf"(({KEY_FOR}|SECURITY_PASSWORD)_)*(SECRET(_KEY)?|SALT)|KEYS|(ADMIN|SESSION|\w*SUPERUSER)_PASSWORD"
 )
 IS_KEY = r"(\w+_)?(SECRET(_KEY)?|SALT|(ENCRYPTION|PRIVATE|SIGNING)_KEY)"
+# They want the public name, or its URL.
 NAME = r"ALLOWED_HOSTS|(DEFAULT_)?DOMAIN"
 URL = (
     r"((AUTH|BASE|BETTER_AUTH|NEXTAUTH|ROOT|SERVER|SITE|WEB|WEBAPP)_)?URL|SITE_ROOT|(CSRF_TRUSTED_)?ORIGINS?"
 )
 LISTENS = r"((HTTP|LISTEN|SERVER|WEB|BIND)_)?(HOST(NAME)?|PORT|ADDR(ESS)?)|BIND|LISTEN"
+LOCAL = re.compile(r"localhost|127\.0\.0\.1")
 # Values in other platforms' files that are secret, or lead to their servers.
 NOT_TAKEN = re.compile(r"SECRET|PASSWORD|TOKEN|KEY|://|\$|\.(fly\.dev|onrender\.com|herokuapp\.com)")
 
@@ -42,10 +45,8 @@ class Variable(NamedTuple):
     @property
     def default(self) -> str:
         """Its first constant default in the code, or an empty text."""
-        return next(
-            (one.value for one in self.reads if one.value and one.value != COMPUTED and not one.is_example),
-            "",
-        )
+        constants = (one.value for one in self.reads if one.value != COMPUTED and not one.is_example)
+        return next(filter(None, constants), "")
 
     @property
     def values(self) -> str:
@@ -53,13 +54,16 @@ class Variable(NamedTuple):
         return "\n".join(one.value for one in self.reads if one.value and one.value != COMPUTED)
 
     @property
+    def is_required(self) -> bool:
+        """Whether the code fails without it."""
+        return any(one.is_required for one in self.reads)
+
+    @property
     def is_needed(self) -> bool:
-        """Whether the code fails without it, or an example file lists it and the code has no default."""
+        """Whether it is required, or an example file lists it and the code has no default."""
         has_default = any(one.value is not None and not one.is_example for one in self.reads)
-        return any(
-            one.is_required or (one.is_example and one.value != "null" and not has_default)
-            for one in self.reads
-        )
+        is_listed = any(one.is_example and one.value != "null" for one in self.reads)
+        return self.is_required or (is_listed and not has_default)
 
 
 def like(app: Application, pattern: str) -> list[Variable]:
@@ -93,9 +97,8 @@ def add_declared(app: Application) -> None:
         elif not one.text:
             app.note(f"{one.place[0]}: its empty variables stay unset", *one.place)
         elif one.name.isidentifier() and (is_generated or not NOT_TAKEN.search(f"{one.name} {one.text}")):
-            app.set(
-                f"environment.{one.name}", secret(one.name) if is_generated else one.text, app.use(*one.place)
-            )
+            value = secret(one.name) if is_generated else one.text
+            app.set(f"environment.{one.name}", value, app.use(*one.place))
 
 
 def check_port(app: Application) -> None:
@@ -107,14 +110,12 @@ def check_port(app: Application) -> None:
         app.set("command", ["/usr/bin/env", f"{others[0].name}=${{PORT}}", *command], app.sources["command"])
         give(app, others[0])
     else:
-        app.todo(
-            "it must listen on $PORT, which the code does not read. Add its option with ${PORT} to `command`"
-        )
+        app.todo("it must listen on $PORT, but does not read it. Add its option with ${PORT} to `command`")
 
 
 def _value(one: Variable) -> str:
     """Return the value of a variable for keys, the public name or debugging; an empty text for others."""
-    is_open = one.is_needed or re.search(r"localhost|127\.0\.0\.1", one.default)
+    is_open = one.is_needed or LOCAL.search(one.default)
     if re.fullmatch(GENERATED, one.short):
         return secret(one.name)
     if is_open and re.fullmatch(f"{NAME}|{URL}", one.short):
@@ -122,18 +123,18 @@ def _value(one: Variable) -> str:
         return PUBLIC_NAME if re.fullmatch(NAME, one.short) else f"https://{PUBLIC_NAME}{path}"
     if one.short == "DEBUG" and re.search(r"(?im)^(true|1|on|yes)$", one.default):
         return "False" if one.reads[0].file.endswith(".py") else "false"
-    return "False" if one.short == "DEBUG" and any(read.is_required for read in one.reads) else ""
+    return "False" if one.short == "DEBUG" and one.is_required else ""
 
 
 def _doubt(one: Variable) -> str:
     """Return why the user has to set a variable; an empty text if it can stay unset."""
     if re.fullmatch(IS_KEY, one.name) and one.default:
         return "these have a public default"
-    if any(read.is_required for read in one.reads):
+    if one.is_required:
         return "the code needs"
     if re.fullmatch(f"{LISTENS}|DEBUG", one.short):
         return ""
-    if re.search(r"localhost|127\.0\.0\.1", one.default):
+    if LOCAL.search(one.default):
         return "these lead to localhost"
     return "its example has" if one.is_needed else ""
 
@@ -145,9 +146,11 @@ def finish(app: Application) -> None:
         is_set = app.get(f"environment.{one.name}") is not None or re.fullmatch(PROVIDED, one.name)
         if is_set or service_names.is_of_unit(one.name, 1):
             give(app, one)
-        elif (value := _value(one)) or _doubt(one):
+        elif value := _value(one):
             give(app, one, value)
-            doubts |= {} if value else {_doubt(one): [*doubts.get(_doubt(one), ()), one.name]}
+        elif doubt := _doubt(one):
+            doubts.setdefault(doubt, []).append(one.name)
+            app.use("variable", one.name)
     if lists := "; ".join(f"{reason} {', '.join(names)}" for reason, names in doubts.items()):
         app.todo(f"{lists}. Set them in `environment`, secret ones with `secrets`")
     for name in re.findall(r"\$\{secret:(\w+)\}", str(app.get("environment"))):

@@ -4,77 +4,59 @@ from __future__ import annotations
 
 import os
 from collections.abc import Mapping
-from pathlib import Path
 from typing import Any
 
 from tandem_cli.scaffold import catalog
-from tandem_cli.scaffold.application import label
 from tandem_cli.scaffold.apps.application import PUBLIC_NAME, SERVICE, Application
 from tandem_cli.scaffold.signs import Entry
-
-LONGEST_PART = 26  # characters of a name
-
-
-def is_known(app: Application, services: catalog.Services, folder: Path) -> bool:
-    """Return whether a catalog has an application. `folder`: where its relative paths start."""
-    known = ((entry.get(app.source), entry.get("working_dir")) for entry in services.values())
-    return (os.path.relpath(app.path, folder), app.get("working_dir")) in known
+from tandem_cli.scaffold.validation import remove_refused
 
 
-def new_entry(
-    app: Application, services: catalog.Services, folder: Path, public: str, hostname: str = ""
-) -> str:
-    """Return an application and its parts as YAML. Users reach the platform at `public`, and only it at `hostname`."""
-    name, main, hostname = (
-        catalog.new_name(app.name, services),
-        Entry(),
-        "" if hostname == public else hostname,
-    )
-    main.set(app.source, os.path.relpath(app.path, folder), "")
+def is_known(app: Application, platform: catalog.Platform) -> bool:
+    """Return whether the catalog has an application."""
+    known = ((entry.get(app.source), entry.get("working_dir")) for entry in platform.services.values())
+    return (os.path.relpath(app.path, platform.folder), app.get("working_dir")) in known
+
+
+def new_entry(app: Application, platform: catalog.Platform, hostname: str = "") -> str:
+    """Return an application and its parts as YAML. `hostname`: at which users reach only this application."""
+    name, todos = catalog.new_name(app.name, platform.services), [it.text for it in app.remarks if it.is_todo]
+    main = Entry({app.source: os.path.relpath(app.path, platform.folder)})
     if not app.get("static"):
         main.set("hosts", "app", "the group of hosts that run it")
-    todos = _place(main, app, name, services, hostname) if app.is_web or app.get("static") else []
+    if app.is_web:
+        main.set("port", catalog.free_port(platform.services), "the next free one")
+    if app.is_web or app.get("static"):
+        todos += _add_route(main, app, name, platform, hostname)
     main = Entry(main.keys | app.keys, main.sources | app.sources)
-    main.keys |= {key: main.keys.pop(key) for key in ("secrets", "environment") if key in main.keys}
+    main.keys |= {key: main.keys.pop(key) for key in ("secrets", "environment") if key in main.keys}  # last
     if "env_file" in main.keys:
-        main.keys["env_file"] = os.path.relpath(main.keys["env_file"], folder)
+        main.keys["env_file"] = os.path.relpath(main.keys["env_file"], platform.folder)
     if app.path.is_dir():
         main.set("strict_files", True, "releases are without env files and dumps")
-    shared = [entry for entry in services.values() if not hostname and "hostnames" not in entry]
-    for key in ("static_files", "uploads"):
-        if any(entry.get(key, {}).keys() & main.keys.get(key, {}).keys() for entry in shared):
-            line = f"{key}: {catalog.flow(main.keys.pop(key))}"
-            todos.append(f"another service has the paths of its files: add hostnames, and  {line}")
     entries = {name: main}
     for end, part in app.parts:
-        ends = [label(end, "part", LONGEST_PART - len(name) - 1), *range(2, len(services) + len(entries) + 3)]
-        free = next(f"{name}-{one}" for one in ends if f"{name}-{one}" not in {*entries, *services})
-        entries[free] = Entry(
-            {"part_of": name, **part.keys}, {"part_of": "a further process", **part.sources}
-        )
-    names = {SERVICE: name, PUBLIC_NAME: hostname or public}
-    entries = {
-        key: Entry(filled(one.keys, names), filled(one.sources, names)) for key, one in entries.items()
-    }
-    return catalog.entries_text(
-        entries, filled([*(one.text for one in app.remarks if one.is_todo), *todos], names)
-    )
+        keys, sources = {"part_of": name, **part.keys}, {"part_of": "a further process", **part.sources}
+        entries[catalog.part_name(name, end, {*entries, *platform.services})] = Entry(keys, sources)
+    names = {SERVICE: name, PUBLIC_NAME: hostname or platform.public}
+    for entry in entries.values():
+        entry.keys, entry.sources = filled(entry.keys, names), filled(entry.sources, names)
+    if problem := remove_refused(entries, platform, lambda _, text: todos.append(text)):
+        todos.append(problem)
+    return catalog.entries_text(entries, filled(todos, names))
 
 
-def _place(main: Entry, app: Application, name: str, services: catalog.Services, hostname: str) -> list[str]:
-    """Set a port and a route that no other service has, and return the TODOs about them."""
-    found = catalog.place(name, services, hostname)
-    route = found["routes"][0]
-    sources = {"port": "the next free one", "hostnames": "--hostname", "routes": "the first free one"}
-    for key in (key for key in found if key != "port" or not app.get("static")):
-        main.set(key, found[key], sources[key])
+def _add_route(main: Entry, app: Application, name: str, platform: catalog.Platform, host: str) -> list[str]:
+    """Set a route that no other service has, and return the TODOs about it."""
+    if host not in ("", platform.public):
+        main.set("hostnames", [host], "--hostname")
+    route = "/" if "hostnames" in main.keys or not catalog.has_root(platform.services) else f"/{name}/"
+    main.set("routes", [route], "the first free one")
     if route == "/" or app.serves(route):
         return []
     if not app.get("static"):
         main.set("strip_prefix", True, "it receives paths without the route")
-    return [
-        f"its links must begin with {route}. Most projects need  hostnames: [NAME]  and  routes: [/]  instead"
-    ]
+    return [f"its links must begin with {route}. Most projects need  hostnames: [NAME]  and  routes: [/]"]
 
 
 def filled(value: Any, names: Mapping[str, str]) -> Any:
@@ -83,6 +65,7 @@ def filled(value: Any, names: Mapping[str, str]) -> Any:
         return {key: filled(item, names) for key, item in value.items()}
     if isinstance(value, list):
         return [filled(item, names) for item in value]
-    for mark, name in names.items() if isinstance(value, str) else ():
-        value = value.replace(mark, name)
+    if isinstance(value, str):
+        for mark, name in names.items():
+            value = value.replace(mark, name)
     return value

@@ -10,7 +10,7 @@ from urllib.parse import unquote
 
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.service_names import url_name
 
-from tandem_cli.scaffold.application import label
+from tandem_cli.scaffold.catalog import label
 from tandem_cli.scaffold.compose import links
 from tandem_cli.scaffold.compose.containers import (
     APP,
@@ -127,7 +127,8 @@ class Addresses:
         """Return the reference to the database that had this name."""
         databases, own = self.service.databases, VALUES[POSTGRES]["name"]
         key = server, former if UNSET.sub("", former) else settings(server)["name"]
-        databases += [key] if key not in databases else []
+        if key not in databases:
+            databases.append(key)
         return own if key == databases[0] else f"{own}_{other_name(key[1], databases[0][1])}"
 
     def _url(self, name: str, url: re.Match[str]) -> str:
@@ -136,7 +137,8 @@ class Addresses:
         port, kind = links.port_number(url["port"] or 80), server and server.kind
         if server and kind == POSTGRES:
             has_login = url["login"] or "jdbc" not in url["scheme"]
-            address = ("{user}:{password}@" * bool(has_login) + "{host}:{port}").format_map(VALUES[POSTGRES])
+            form = "{user}:{password}@{host}:{port}" if has_login else "{host}:{port}"
+            address = form.format_map(VALUES[POSTGRES])
             query = "&".join(filter(None, map(_option, query[1:].split("&"))))
             return f"{url['scheme']}://{address}/{self._database(server, unquote(path[1:]))}{query and '?'}{query}"
         if kind == REDIS:
@@ -153,7 +155,7 @@ class Addresses:
     def _web(self, name: str, host: str, server: Container | None, port: int | None) -> str:
         """Return the address of the service that served HTTP at a host and port; empty if none did."""
         for other in self.services:
-            first, served = other.members[0], other.port and other.port[0]
+            first, served = other.main, other.port_of(other.main)
             published = {it.published for it in first.items("ports").values() if it.target == served}
             if host in ("localhost", "127.0.0.1") and str(port) in published and not LISTENS.search(name):
                 return other.url
@@ -191,7 +193,8 @@ class Addresses:
             if (prefix in splits or not foreign & splits.keys()) and not KIND.fullmatch(f"{name}={value}"):
                 for start, part in splits.items():
                     proofs = (start == prefix, re.fullmatch(ABOUT[server.kind], start), value == own[part])
-                    found |= {name: part} if sum(map(bool, proofs)) >= 2 else {}
+                    if sum(map(bool, proofs)) >= 2:
+                        found[name] = part
         return found
 
     def _replace(self, server: Container, variables: dict[str, str]) -> None:

@@ -13,7 +13,7 @@ from typing import Any
 from tandem_cli.scaffold.compose import coolify
 from tandem_cli.scaffold.compose.reading import Project, env_file
 from tandem_cli.scaffold.compose.syntax import ITEM, ComposeError, Mount, texts
-from tandem_cli.scaffold.dockerfile import Stage, program, read_stage
+from tandem_cli.scaffold.images import Stage, program, read_stage
 
 APP, SITE, PROXY, LACKING, TOOL, BACKUP, JOB = "app", "site", "proxy", "lacking", "tool", "backup", "job"
 POSTGRES, POOLER, REDIS, RABBITMQ = "Postgres", "pooler", "Redis", "RabbitMQ"
@@ -143,12 +143,17 @@ def containers(project: Project) -> dict[str, Container]:
     active = [name for name in project.signs.names("services") if name not in project.inactive]
     found = {name: _container(name, project) for name in active}
     for one in found.values():
-        linked = [(*text.partition(":")[::2], "links", text) for text in one.names("links")]
-        for name, alias, *place in (*linked, *((it, "", "depends_on", it) for it in one.names("depends_on"))):
+        for text in one.names("links"):
+            name, _, alias = text.partition(":")
             if name in found:
-                one.take(*place, *["condition"] * bool(one.names(*place)))
+                one.take("links", text)
                 one.needs.append(found[name])
                 found[name].hostnames.add((alias or name).lower())
+        for name in (name for name in one.names("depends_on") if name in found):
+            one.take("depends_on", name)
+            one.take("depends_on", name, "condition")
+            one.needs.append(found[name])
+        # It can have the image that another service builds.
         built = (it for it in (one, *found.values()) if it.context and (it is one or it.image == one.image))
         one.context, one.stage = next(((it.context, it.stage) for it in built), (None, one.stage))
         one.kind = _kind(one)

@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 import re
-from pathlib import Path
 
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.parts import INHERITED
 
-from tandem_cli.scaffold import catalog
-from tandem_cli.scaffold.application import label
+from tandem_cli.scaffold.catalog import Platform, part_name
 from tandem_cli.scaffold.compose import addresses, checks, mounts, placing, processes, variables
 from tandem_cli.scaffold.compose.containers import POSTGRES, RABBITMQ, REDIS, SITE, Container, containers
 from tandem_cli.scaffold.compose.reading import Project
@@ -24,32 +22,32 @@ POOL = 16  # connections; an instance gets as many requests at a time
 SHORTEST_SECRET = 8  # characters; a shorter one can be in a command by chance
 
 
-def translate(
-    project: Project, known: catalog.Services, folder: Path, public: str, name: str
-) -> Surroundings:
+def translate(project: Project, platform: Platform, hostname: str) -> Surroundings:
     """Return the services of a project, and record in its signs what is left out. Raises `ComposeError`.
 
-    `known`: the catalog's entries. `folder`: where its paths start. `public`: the platform's host name. `name`: one
-    for the first public service.
+    `hostname`: for the first public service.
     """
     found = containers(project)
-    if not (services := grouped(found, routes(found), known, folder)):
+    if not (services := grouped(found, routes(found), platform)):
         others = ", ".join(f"{one.name} ({one.program})" for one in found.values())
         raise ComposeError(f"it has no application, only {others}. Next: for a static site, use --app FOLDER")
+    # The entries of an earlier run take neither ports nor routes away.
     own = {service.name for service in services}
-    known = {key: entry for key, entry in known.items() if entry.get("part_of", key) not in own}
+    known = {key: entry for key, entry in platform.services.items() if entry.get("part_of", key) not in own}
+    platform = platform._replace(services=known)
     for service in services:
-        first = service.members[0]
-        for key, value in processes.source(first, found, folder).items():
-            service.entry.set(key, value, f"of {first.name}")
-        if first.kind != SITE:
+        main = service.main
+        for key, value in processes.source(main, found, platform.folder).items():
+            service.entry.set(key, value, f"of {main.name}")
+        if main.kind != SITE:
             service.entry.set("hosts", "app", "all hosts for services")
-        if first.context or first.kind == SITE:
+        if main.context or main.kind == SITE:
             service.entry.set("strict_files", True, "releases are without the platform's files")
-    around = Surroundings(found, services, placing.place(services, known, public, name), folder)
-    for service in (one for one in services if one.members[0].kind != SITE):
-        _fill(service, around)
-    checks.check(around, known, public)
+    around = Surroundings(found, services, placing.place(services, platform, hostname), platform.folder)
+    for service in services:
+        if service.main.kind != SITE:
+            _fill(service, around)
+    checks.check(found, services, platform)
     return around
 
 
@@ -83,7 +81,7 @@ def _process(one: Container, service: Service, entry: Entry, around: Surrounding
     for key in ("entrypoint", "command"):
         if (words := one.take(key)) or (words is not None and one.get("command")):
             entry.set(key, [_without_secrets(around.filled(word, one, key), one) for word in words], key)
-    processes.translate(one, service.port[0] if service.port and one is service.members[0] else None, entry)
+    processes.translate(one, service.port_of(one), entry)
     variables.translate(one, service, entry, around)
     mounts.translate(one, service.storage, entry, around.folder)
     return dict(entry.keys.get("environment", {}))
@@ -115,14 +113,12 @@ def _add_part(service: Service, one: Container, entry: Entry) -> None:
             part.set(key, value, entry.sources.get(key, "" if value else f"not that of {service.name}"))
     if any(":rw" in text for text in entry.keys.get("volumes", ())):
         part.set("same_user", True, "both write to volumes")
-    end = label(one.name.removeprefix(service.members[0].name), "part", 25 - len(service.name))
-    name = f"{service.name}-{end}"
-    service.parts[f"{service.name}-{len(service.entries)}" if name in service.parts else name] = part
+    service.parts[part_name(service.name, one.name.removeprefix(service.main.name), service.parts)] = part
 
 
 def _add_servers(service: Service, migrate: tuple[list[str], str] | None) -> None:
     """Add the keys for what a service used."""
-    entry, first = service.entry, service.members[0]
+    entry, first = service.entry, service.main
     if postgres := service.server(POSTGRES):
         if not service.databases:
             service.databases.append((postgres, name := addresses.settings(postgres)["name"]))

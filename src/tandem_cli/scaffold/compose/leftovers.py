@@ -51,35 +51,41 @@ OF_PROJECT = {
 
 def remarks(project: Project, found: Containers) -> list[Remark]:
     """Return all that the user has to know. The place of each remark has only the container that it is about."""
-    signs, left = project.signs, dict[Remark, list[Place]]()
+    signs = project.signs
     for name, profile in project.inactive.items():
         signs.note(f"left out: it needs --profile {profile}", "services", name, "")
     # Names alone say nothing that the services do not say.
     for key in ("version", "name", "volumes", "networks", "secrets", "configs"):
         for place in ((key,), *((key, name) for name in signs.names(key))):
-            signs.use(*place, *["driver"] * (signs.get(*place, "driver") == "local"))
-    said = [one for one in signs.remarks(partial(_name, found=found, left=left)) if one not in left]
-    result = [Remark(UNSET.sub(r"${\1}", one.text), one.is_todo, one.place[1:2] or one.place) for one in said]
-    result += [Remark(f"{_listed(keys)}: {one.text}", one.is_todo, one.place) for one, keys in left.items()]
+            signs.use(*place)
+            if signs.get(*place, "driver") == "local":
+                signs.use(*place, "driver")
+    result = []
+    for (text, is_todo, place), left in signs.remarks(partial(_explain, found)).items():
+        said = f"{_listed(left)}: {text}" if left else UNSET.sub(r"${\1}", text)
+        result.append(Remark(said, is_todo, place[1:2] or place))
     return [*result, *_unset(project, found)]
 
 
-def _name(place: Place, found: Containers, left: dict[Remark, list[Place]]) -> Remark:
-    """Add a sign to `left`, below the reason why it is not used, and return that reason."""
-    about, keys, table = place[:0], place, OF_PROJECT
+def _explain(found: Containers, place: Place) -> Remark:
+    """Return why a sign is not used."""
+    about, table = place[:0], OF_PROJECT
     if place[0] == "services":
-        about, keys = place[1:2], tuple(filter(None, place[2:]))
+        about = place[:2]
         table = OF_APPLICATIONS if place[1] in found and found[place[1]].kind == APP else OF_REPLACED
-    reason = next((text for text, start in table.items() if re.match(start, ".".join(keys))), UNKNOWN)
-    remark = Remark(reason.removeprefix("!"), reason.startswith("!"), about)
-    left.setdefault(remark, []).append(keys)
-    return remark
+    reason = next((text for text, start in table.items() if re.match(start, ".".join(_keys(place)))), UNKNOWN)
+    return Remark(reason.removeprefix("!"), reason.startswith("!"), about)
+
+
+def _keys(place: Place) -> Place:
+    """Return the place of a sign within its service, if it is in one."""
+    return tuple(filter(None, place[2:])) if place[0] == "services" else place
 
 
 def _listed(places: list[Place]) -> str:
     """Return places in short, as in `healthcheck (interval, retries), tty`."""
     groups: dict[str, list[str]] = {}
-    for first, *rest in filter(None, places):
+    for first, *rest in filter(None, map(_keys, places)):
         groups.setdefault(first, []).append(".".join(rest))
     return ", ".join(f"{key} ({', '.join(inner)})" if any(inner) else key for key, inner in groups.items())
 

@@ -27,7 +27,7 @@ class Route(NamedTuple):
     """A way for users. `source`: what declared it. `site`: its host names, public ones or not.
 
     `path`: None if no prefix says which requests it got. `strips`: the container got them without the path.
-    `guards`: what protected it. `allowed`: the only networks that it was open to. `max_size`: of a request.
+    `guards`: what protected it. `max_size`: of a request.
     """
 
     container: Container
@@ -37,7 +37,6 @@ class Route(NamedTuple):
     path: str | None = "/"
     strips: bool = False
     guards: tuple[str, ...] = ()
-    allowed: tuple[str, ...] = ()
     max_size: str = ""
 
 

@@ -11,11 +11,11 @@ from pathlib import Path, PurePosixPath
 from ansible_collections.tandem.platform.plugins.plugin_utils.builds.images.images import ALWAYS_WRITABLE
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.image_values import is_mounted
 
-from tandem_cli.scaffold import images
-from tandem_cli.scaffold.application import source_files
+from tandem_cli.scaffold.catalog import label
 from tandem_cli.scaffold.compose.containers import Container
 from tandem_cli.scaffold.compose.secrets import IN_VALUE
 from tandem_cli.scaffold.compose.syntax import ITEM, Mount
+from tandem_cli.scaffold.images import is_below
 from tandem_cli.scaffold.signs import Entry
 
 MOST_FILES = 30  # of a folder that becomes `files`
@@ -27,6 +27,7 @@ SOURCES = {
     "writable": "in memory, and emptied at each start",
     "files": "its mounted files: read-only, and all services of a host can read them",
 }
+CODE = re.compile(r"\.([cm]?js|[jt]sx|ts|prisma|py)$")
 DATA = re.compile(r"\.(db|sqlite3?)$")
 PRIVATE = re.compile(r"\.(env|key|p12|pem|pfx)$|(^|/)id_[a-z0-9]+$")
 
@@ -47,7 +48,7 @@ class Storage:
     def volume(self, one: Container, target: str, mount: Mount) -> str:
         """Return the item of `volumes` for a named volume, a folder of the old host, or an anonymous volume."""
         source = mount.source or target
-        folder = images.volume_folder(self.service, Path(source).name.removeprefix(self.service))
+        folder = f"/srv/{self.service}-{label(Path(source).name.removeprefix(self.service), 'data', 60)}"
         while self.sources.setdefault(folder, source) != source:
             folder += "-2"
         if not mount.is_read_only:
@@ -57,7 +58,7 @@ class Storage:
 
 def translate(one: Container, storage: Storage, entry: Entry, folder: Path) -> None:
     """Set `volumes`, `writable` and `files`. `folder`: where the paths of the catalog start."""
-    writable = images.writable(one.stage, one.context) if one.context else []
+    writable = one.stage.writable(one.context) if one.context else []
     volumes, files = list[str](), dict[str, str]()
     given = _taken(one)
     code = [target for target, mount in given.items() if one.context and _is_code(mount, one.context)]
@@ -74,8 +75,8 @@ def translate(one: Container, storage: Storage, entry: Entry, folder: Path) -> N
         else:
             volumes.append(storage.volume(one, target, mount))
     targets = [text.split(":")[1] for text in volumes]
-    for target in images.stored(one.stage):
-        if not any(PurePosixPath(target).is_relative_to(other) for other in (*targets, *writable)):
+    for target in one.stage.stored:
+        if not is_below(target, (*targets, *writable)):
             volumes.append(storage.volume(one, target, Mount("")))
     writable = [path for path in dict.fromkeys(writable) if path not in targets]
     for key, value in {"volumes": volumes, "writable": writable, "files": files}.items():
@@ -88,8 +89,9 @@ def _taken(one: Container) -> dict[str, Mount]:
     for key in ("volumes", "configs"):
         for target in one.names(key):
             one.take(key, target, ITEM)
-    in_memory = [text.partition(":")[0] for text in one.names("tmpfs") if one.take("tmpfs", text) is None]
-    return dict.fromkeys(in_memory, Mount("", is_in_memory=True)) | one.mounts
+    for text in one.names("tmpfs"):
+        one.take("tmpfs", text)
+    return {text.partition(":")[0]: Mount("", is_in_memory=True) for text in one.names("tmpfs")} | one.mounts
 
 
 def _is_code(mount: Mount, context: Path) -> bool:
@@ -97,15 +99,15 @@ def _is_code(mount: Mount, context: Path) -> bool:
     if not isinstance(mount.source, Path) or not mount.source.is_dir():
         return False
     source, context = mount.source.resolve(), context.resolve()
-    is_inside = source.is_relative_to(context) and (source.name == "src" or bool(source_files(source)))
-    return context.is_relative_to(source) or is_inside
+    if source == context or not source.is_relative_to(context):
+        return context.is_relative_to(source)
+    return source.name == "src" or any(CODE.search(file.name) for file in source.rglob("*"))
 
 
 def _is_left_out(one: Container, target: str, mount: Mount, code: list[str]) -> bool:
     """Return whether the catalog can't have a mount or does not need it, and say why. `code`: the targets with that."""
     start, text = f"the volume {target} is left out:", mount.content or ""
-    is_in_code = any(map(PurePosixPath(target).is_relative_to, code))
-    if target in TIME_ZONE or (not mount.source and (target in ALWAYS_WRITABLE or is_in_code)):
+    if target in TIME_ZONE or (not mount.source and (target in ALWAYS_WRITABLE or is_below(target, code))):
         one.note(f"{start} the image has this, /tmp and /run are writable, and TZ sets the time zone")
     elif target in code:
         one.todo(f"{start} the image has this source code. If the program keeps data there, add a volume")

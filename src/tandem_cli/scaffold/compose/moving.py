@@ -148,11 +148,13 @@ def _deploy(services: Sequence[Service]) -> str:
 
 
 def _dumps(service: Service) -> Iterator[str]:
-    for postgres, database in service.databases[:1]:
+    if service.databases:
+        postgres, database = service.databases[0]
         inside = f"docker compose exec -T {shlex.quote(postgres.name)}"
         user = UNSET.sub("", settings(postgres)["user"]) or "postgres"
         login = shlex.join([f"--username={user}", f"--dbname={UNSET.sub('', database) or user}"])
-        yield f"{inside} {LOGGED_IN * ('bitnami' in postgres.image)}pg_dump {login} --format=custom >{PARTIAL}"
+        start = LOGGED_IN if "bitnami" in postgres.image else ""
+        yield f"{inside} {start}pg_dump {login} --format=custom >{PARTIAL}"
         # A connection that breaks need not give an error.
         yield f"{inside} pg_restore --file=/dev/null <{PARTIAL}"
         yield f'keep "{service.name}-$began.dump"'

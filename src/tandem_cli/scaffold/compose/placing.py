@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from itertools import count
 from typing import Any
 
 from tandem_cli.scaffold import catalog
-from tandem_cli.scaffold.application import label
 from tandem_cli.scaffold.compose.links import Route
 from tandem_cli.scaffold.compose.processes import size
 from tandem_cli.scaffold.compose.services import Service
@@ -34,10 +34,10 @@ class Sites:
 
     def of(self, route: Route, beside: list[str]) -> list[str]:
         """Return the host names of a route. `beside`: those of other routes of its service."""
-        own = [self.wanted] * bool(self.wanted and not self.names) or self.names.get(route.site)
+        own = [self.wanted] if self.wanted and not self.names else self.names.get(route.site)
         own = own or list(filter(PUBLIC_NAME.fullmatch, route.site)) or beside
         if not own and self.public in self.used:
-            own = [f"{label(route.site[0].partition('.')[0], 'app', 40)}.{self.public}"]
+            own = [f"{catalog.label(route.site[0].partition('.')[0], 'app', 40)}.{self.public}"]
             route.container.todo(f"another service has the public name, so it gets {own[0]}: add that to DNS")
         own = self.names[route.site] = own or [self.public]
         self.used.update(own)
@@ -45,23 +45,23 @@ class Sites:
         return own
 
 
-def place(services: Sequence[Service], known: catalog.Services, public: str, hostname: str) -> dict[str, str]:
-    """Set the keys for requests, and return the addresses of the sites. `known`: the other entries of the catalog."""
+def place(services: Sequence[Service], platform: catalog.Platform, hostname: str) -> dict[str, str]:
+    """Set the keys for requests, and return the addresses of the sites. `hostname`: for the first site."""
+    known, public = platform.services, platform.public
     used = {name for service in services for route in service.routes for name in route.site}
-    free = catalog.place("", known, "")
-    sites = Sites(public, hostname, used | ({public} if free["routes"] != ["/"] else set()))
+    sites = Sites(public, hostname, used | {public} if catalog.has_root(known) else used)
     paths = {service: _paths(service, sites) for service in services}
+    free = count(catalog.free_port(known), catalog.PORT_STEP)
     for service in services:
         if service.port:
-            service.entry.set("port", free["port"], "a free one of the hosts")
+            service.entry.set("port", next(free), "a free one of the hosts")
             service.entry.set("container_port", *service.port)
-            free["port"], one = free["port"] + catalog.PORT_STEP, service.members[0]
-            one.take("expose", str(service.port[0]))
-            for text, given in one.items("ports").items():
+            service.main.take("expose", str(service.port[0]))
+            for text, given in service.main.items("ports").items():
                 if given.target == service.port[0] and given.is_plain and service.routes:
-                    one.take("ports", text, ITEM)
+                    service.main.take("ports", text, ITEM)
         others = {name for other in services if other is not service for name in paths[other]}
-        others |= {name for entry in known.values() for name in entry.get("hostnames", ())}
+        others |= {name for entry in known.values() for name in entry.get("hostnames") or ()}
         if paths[service]:
             _open(service, _keys(service, paths[service], public, others), others)
     return sites.urls
@@ -84,7 +84,7 @@ def _paths(service: Service, sites: Sites) -> Paths:
 
 def _keys(service: Service, found: Paths, public: str, others: set[str]) -> dict[str, Any]:
     """Return the keys for the routes of a service. `others`: the host names of other services."""
-    one, first = service.members[0], found.get(public) or next(iter(found.values()))
+    one, first = service.main, found.get(public) or next(iter(found.values()))
     same = [name for name, paths in found.items() if paths.keys() == first.keys()]
     names = [public] if public in same else same
     for name in sorted(found.keys() - same):
@@ -106,19 +106,18 @@ def _keys(service: Service, found: Paths, public: str, others: set[str]) -> dict
 def _open(service: Service, keys: dict[str, Any], others: set[str]) -> None:
     """Set the keys of a service's routes, as far as that exposes nothing that was protected."""
     routes, source = service.routes, service.routes[0].source
-    guards, allowed = [guard for route in routes for guard in route.guards], {it.allowed for it in routes}
+    guards = ", ".join(dict.fromkeys(guard for route in routes for guard in route.guards))
     # The edges apply allow_from to a whole host name, and not to the public one.
     can_limit = "hostnames" in keys and not others & set(keys["hostnames"])
-    if any(allowed) and (len(allowed) > 1 or not can_limit or guards):
-        guards.append(f"a list of networks ({', '.join(max(allowed))})")
+    if can_limit or not guards:
+        for key, value in keys.items():
+            service.entry.set(key, value, source)
+    if can_limit and guards:
+        service.entry.set("allow_from", [], "closed")
     if guards:
+        said = f"it is closed, because it has lost its protection: {guards}"
         step = "remove allow_from" if can_limit else f"add  {catalog.flow(keys)[1:-1]}"
-        said = f"it is closed, because it has lost its protection: {', '.join(dict.fromkeys(guards))}"
         routes[0].container.todo(f"{said}. If it may be public, {step}; else name its users in allow_from")
-    for key, value in keys.items() if can_limit or not guards else ():
-        service.entry.set(key, value, source)
-    if can_limit and (guards or any(allowed)):
-        service.entry.set("allow_from", [] if guards else list(max(allowed)), "closed" if guards else source)
     limits = {size(route.max_size) for route in routes}
     if service.port and limits != {"1M"}:
         why = source if len(limits) == 1 and all(limits) else "it had no limit; the default here is 1M"

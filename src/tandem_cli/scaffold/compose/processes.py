@@ -12,6 +12,7 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog impo
 from tandem_cli.scaffold.compose.containers import SITE, Container, Containers, with_shell
 from tandem_cli.scaffold.compose.secrets import is_secret
 from tandem_cli.scaffold.compose.syntax import ITEM
+from tandem_cli.scaffold.images import obstacles
 from tandem_cli.scaffold.signs import Entry
 
 SIZE = re.compile(r"(?i)(\d{1,15}(?:\.\d+)?) ?([kmg]?)i?b?")
@@ -21,11 +22,6 @@ HEALTH = re.compile(
 )
 FOLLOWS = re.compile(r"curl.* (-[a-zA-Z]*L|--location)")
 SCHEDULER = re.compile(r"(^|[-_]|celery)(beat|cron|scheduler|clock)")
-# By the name of an image, or the text of its Dockerfile (docs/how-to/images.md).
-CAN_NOT_RUN = {
-    r"linuxserver/|gitea:(?!.*rootless)|forgejo:(?!.*rootless)|paperless-ngx|s6-overlay": "use a rootless image",
-    r"^(?!.*(nginx|apache|caddy)).*fpm": "php-fpm speaks no HTTP. Add NGINX to the image, or use FrankenPHP",
-}
 
 
 def source(one: Container, found: Containers, folder: Path) -> dict[str, Any]:
@@ -73,9 +69,8 @@ def translate(one: Container, port: int | None, entry: Entry) -> None:
     for key, read, *place in AMOUNTS:
         if value := read(str(one.get(*place))):
             entry.set(key, value, one.project.signs.use("services", one.name, *place).rpartition(".")[2])
-    for pattern, step in CAN_NOT_RUN.items():
-        if re.search(pattern, " ".join(f"{one.stage.base} {one.stage.text}".split()) or one.image):
-            one.todo(f"its image does not run here as it is: {step}")
+    for text in obstacles(one.stage, one.image):
+        one.todo(text)
 
 
 def checked(one: Container) -> tuple[int | None, str]:

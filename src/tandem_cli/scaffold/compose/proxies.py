@@ -24,8 +24,10 @@ def _directives(text: str, end: str) -> Iterator[Directive]:
     blocks, words = list[tuple[int, str]](), list[str]()
     for number, word in enumerate(WORD.findall(text)):
         if word in (end, "{", "}"):
-            yield from [(tuple(blocks), " ".join(words))] * bool(words)
-            blocks = [*blocks, (number, " ".join(words))] if word == "{" else blocks
+            if words:
+                yield tuple(blocks), " ".join(words)
+            if word == "{":
+                blocks.append((number, " ".join(words)))
             blocks, words = blocks[:-1] if word == "}" else blocks, []
         elif word[0] not in "#;\n":
             words += word.strip("\"'").split()
@@ -46,7 +48,7 @@ def routes(proxy: Container, outer: Route, found: Containers) -> Iterator[Route]
     aliases = dict(re.findall(r"(?:upstream|set) (\S+)\s+(?:\{[^}]*?server\s+)?[\"']?([^\s;\"']+)", text))
     made = []
     for (_, start), own in servers.items():
-        route = _server(outer, start * is_caddy, [*servers.get((0, ""), ()), *own], is_caddy)
+        route = _server(outer, start if is_caddy else "", [*servers.get((0, ""), ()), *own], is_caddy)
         made += [it for directive in own for it in _passed(directive, route, aliases, found)]
     yield from made
     if proxy.kind == SITE and all(route.path != "/" for route in made):

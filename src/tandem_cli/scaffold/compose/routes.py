@@ -22,13 +22,14 @@ def routes(found: Containers) -> list[Route]:
     declared: list[Route] = []
     for route in (route for one in fronts if one.program != "traefik" for route in _declared(one, found)):
         # Workers repeat the variables of their service.
-        earlier = [(it.source, it[2:]) for it in declared if it.source != traefik.SOURCE]
-        declared += [] if (route.source, route[2:]) in earlier else [route]
+        if route.source == traefik.SOURCE or route[1:] not in (other[1:] for other in declared):
+            declared.append(route)
     result, starts = [route for route in declared if route.container.kind == APP], []
     for proxy in (one for one in fronts if one.kind != APP):
         outer = [route for route in declared if route.container is proxy] or list(_published(proxy))
-        guards = tuple(guard for route in outer for guard in (*route.guards, *route.allowed))
-        starts.append((*outer, Route(proxy, "its pages", (proxy.name,)))[0]._replace(guards=guards))
+        guards = tuple(guard for route in outer for guard in route.guards)
+        start = outer[0] if outer else Route(proxy, "its pages", (proxy.name,))
+        starts.append(start._replace(guards=guards))
         result += proxies.routes(proxy, starts[-1], found)
     if not any(route.container.kind == APP for route in result):
         result += {route.container: route for start in starts for route in _guessed(start, found)}.values()
@@ -39,9 +40,10 @@ def routes(found: Containers) -> list[Route]:
 
 def _declared(one: Container, found: Containers) -> Iterator[Route]:
     """Yield the routes that a container asks a proxy for."""
-    yield from (of_traefik := list(traefik.routes(one, found)))
-    for name in one.names("environment") if not of_traefik else ():
-        if address := coolify.ADDRESS.fullmatch(name):
+    of_traefik = list(traefik.routes(one, found))
+    yield from of_traefik
+    for name in one.names("environment"):
+        if not of_traefik and (address := coolify.ADDRESS.fullmatch(name)):
             host, path = URL.findall(one.variables.get(name, ""))[0]
             yield Route(one, name, (host or coolify.site(name),), port_number(address["port"]), path or "/")
     if hosts := re.findall(r"[\w.*-]+", one.variables.get("VIRTUAL_HOST", "").lower()):
@@ -82,5 +84,6 @@ def _other_guards(route: Route, found: Containers) -> Iterator[str]:
         if PROTECTS.search(name) and not (route.source == traefik.SOURCE and name.startswith("traefik.http")):
             yield f"the label {name}"
     if route.source == "VIRTUAL_HOST":
-        yield from ["NETWORK_ACCESS"] if one.variables.get("NETWORK_ACCESS") == "internal" else []
+        if one.variables.get("NETWORK_ACCESS") == "internal":
+            yield "NETWORK_ACCESS"
         yield from (guard for proxy in found.values() if proxy.kind == PROXY for guard in _in_files(proxy))

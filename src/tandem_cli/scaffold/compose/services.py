@@ -5,12 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from pathlib import Path
 
 from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog.service_names import url_name
 
 from tandem_cli.scaffold import catalog, images
-from tandem_cli.scaffold.application import label
+from tandem_cli.scaffold.catalog import Platform, label
 from tandem_cli.scaffold.compose import processes
 from tandem_cli.scaffold.compose.containers import APP, JOB, POSTGRES, REDIS, SITE, Container, Containers
 from tandem_cli.scaffold.compose.links import Link, Route, links, port_number
@@ -25,7 +24,7 @@ ONCE = re.compile(r"(?!.*worker)(.*migrat|(.*[-_])?(prestart|setup|init|seed|boo
 
 @dataclass(eq=False)
 class Service:
-    """A service with its parts. `port`: on which the first member serves, with where that comes from.
+    """A service with its parts. `port`: on which `main` serves, with where that comes from.
 
     `servers`: the containers that it used. `databases`: their former servers and names, its own first.
     """
@@ -43,9 +42,18 @@ class Service:
     url: str = ""
 
     @property
+    def main(self) -> Container:
+        """The container of the service itself; the other members are its parts."""
+        return self.members[0]
+
+    @property
     def entries(self) -> dict[str, Entry]:
         """Its entry and those of its parts, by name."""
         return {self.name: self.entry} | self.parts
+
+    def port_of(self, member: Container) -> int | None:
+        """Return the port on which a member serves; parts have none."""
+        return self.port[0] if self.port and member is self.main else None
 
     def server(self, kind: str) -> Container | None:
         """Return the first server of a kind that it used."""
@@ -60,11 +68,9 @@ def is_once(one: Container, found: Containers) -> bool:
     return "service_completed_successfully" in conditions or is_odd or bool(has_name)
 
 
-def grouped(found: Containers, routes: list[Route], known: catalog.Services, folder: Path) -> list[Service]:
-    """Return the services, the most public one first. Workers belong to the first service with their image.
-
-    `known`: the catalog's entries. `folder`: where its paths start.
-    """
+def grouped(found: Containers, routes: list[Route], platform: Platform) -> list[Service]:
+    """Return the services, the most public one first. Workers belong to the first service with their image."""
+    known, folder = platform.services, platform.folder
     own = {one: [route for route in routes if route.container is one] for one in found.values()}
     apps = [one for one in found.values() if one.kind == APP or (one.kind == SITE and own[one])]
     named = {one: links(one, found) for one in apps}
@@ -72,7 +78,7 @@ def grouped(found: Containers, routes: list[Route], known: catalog.Services, fol
     services: list[Service] = []
     for one in sorted(apps, key=lambda one: (_rank(one, own[one]), is_once(one, found), not calls[one])):
         source = processes.source(one, found, folder)
-        same = (it for it in services if processes.source(it.members[0], found, folder) == source)
+        same = (it for it in services if processes.source(it.main, found, folder) == source)
         # Only parts can share data, which matters more than a call.
         has_data = any(it.kind in (POSTGRES, REDIS) for it in (*one.needs, *(it.server for it in named[one])))
         if not own[one] and (has_data or not calls[one]) and (parent := next(same, None)):
@@ -90,9 +96,11 @@ def grouped(found: Containers, routes: list[Route], known: catalog.Services, fol
 
 def _rank(one: Container, routes: Sequence[Route]) -> list[bool]:
     """Return a value that is lowest for the application that users see first."""
+    if not routes:
+        return [True]
     on_80 = any(port.published == "80" for port in one.items("ports").values())
-    tests = [(it.path == "/", it.source != PUBLISHED, not it.guards, on_80) for it in routes]
-    return [not test for test in (routes, *max(tests, default=()), routes and FRONT.search(one.name))]
+    best = min((route.path != "/", route.source == PUBLISHED, bool(route.guards)) for route in routes)
+    return [False, *best, not on_80, not FRONT.search(one.name)]
 
 
 def _port(one: Container, routes: Sequence[Route], calls: Sequence[Link]) -> tuple[int, str] | None:
@@ -105,7 +113,7 @@ def _port(one: Container, routes: Sequence[Route], calls: Sequence[Link]) -> tup
         (exposed, "expose"),
         (processes.checked(one)[0], "healthcheck"),
         (port_number(one.variables.get("PORT")), "the variable PORT"),
-        (images.exposed(one.stage), "its Dockerfile"),
+        (one.stage.port, "its Dockerfile"),
         (port_number(routes and one.project.template and one.project.template.port), "the file's header"),
         (images.http_port([port.target for port in one.items("ports").values()]), "ports"),
         *called,

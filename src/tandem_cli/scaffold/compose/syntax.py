@@ -197,8 +197,3 @@ def normalised(service: Mapping[str, Any], where: str, folder: Path) -> dict[str
         if found[key] == {} and key != "build" and key in (*PLAIN, *WITH_PATHS):
             del found[key]
     return found
-
-
-def printable(text: str) -> str:
-    """Return text of a Compose file for a terminal, with line breaks and other control characters escaped."""
-    return "".join(character if character.isprintable() else repr(character)[1:-1] for character in text)

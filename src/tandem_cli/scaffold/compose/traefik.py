@@ -39,7 +39,7 @@ def routes(one: Container, found: Containers) -> Iterator[Route]:
     has_default = (enabled or ports) and not any(_labels(one, r"(tcp|udp)\..+", take=False))
     options = " ".join(f"{it.command} {it.variables}" for it in found.values() if it.program == "traefik")
     of_all = ",".join(re.findall(r"(?i)http[._]middlewares\W+([\w@,.-]+)", options)).split(",")
-    for router in routers or [""] * bool(has_default):
+    for router in routers or ([""] if has_default else []):
         start = rf"http\.routers\.{re.escape(router)}\."
         service = "".join(_values(one, f"{start}service")).lower().partition("@")[0]
         guards = [f"the entrypoint {it}" for it in _values(one, f"{start}entrypoints") if PRIVATE.search(it)]
@@ -48,8 +48,9 @@ def routes(one: Container, found: Containers) -> Iterator[Route]:
         rule = "".join(value for _, value in _labels(one, f"{start}rule"))
         for route in _matched(Route(one, SOURCE, (one.name,), port, guards=tuple(guards)), rule):
             for name in filter(None, (*of_all, *_values(one, f"{start}middlewares"))):
-                route = _through(route, name, found, ())
-            yield from [route] * (service != "noop")
+                route = _through(route, name, found)
+            if service != "noop":
+                yield route
 
 
 def _matched(route: Route, rule: str) -> Iterator[Route]:
@@ -64,21 +65,17 @@ def _matched(route: Route, rule: str) -> Iterator[Route]:
         yield from (route._replace(site=site, path=path if is_plain else None) for path in paths or ["/"])
 
 
-def _through(route: Route, reference: str, found: Containers, chain: tuple[str, ...]) -> Route:
+def _through(route: Route, reference: str, found: Containers) -> Route:
     """Return a route with the effect of a middleware. One that is not known counts as a protection."""
     name = reference.lower().partition("@")[0]
     start = rf"http\.middlewares\.{re.escape(name)}\."
     defined = [(it[1], one) for one in found.values() for it, _ in _labels(one, rf"{start}(\w+).*", False)]
-    kind, owner = defined[0] if defined and name not in chain else ("", route.container)
-    for inner in _values(owner, f"{start}chain.middlewares") if kind else ():
-        route = _through(route, inner, found, (*chain, name))
+    kind, owner = defined[0] if defined else ("", route.container)
     prefixes = [text.rstrip("/") for text in _values(owner, f"{start}stripprefix.prefixes")]
     if (route.path or "").rstrip("/") in prefixes:
         return route._replace(strips=route.path != "/")
-    if (networks := _values(owner, f"{start}ip(allow|white)list.sourcerange")) and not route.allowed:
-        return route._replace(allowed=tuple(networks))
     if CHANGING.fullmatch(kind) and not OF_EDGES.fullmatch(kind):
         route.container.todo(f"the edges do not apply the middleware {name} ({kind}): let the program do so")
-    elif kind != "chain" and not OF_EDGES.fullmatch(kind or name):
+    elif not OF_EDGES.fullmatch(kind or name):
         return route._replace(guards=(*route.guards, f"the middleware {name} ({kind or 'not in labels'})"))
     return route

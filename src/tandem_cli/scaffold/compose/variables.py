@@ -66,7 +66,7 @@ def translate(one: Container, service: Service, entry: Entry, around: Surroundin
     for name, path in service.secrets.take_files(one, own.changed).items():
         own.set(name, path, "the secret's new path")
     from_files, lost = _env_files(one, entry, around.folder), []
-    port = 1 if service.port and one is service.members[0] else None
+    port = service.port_of(one)
     for name, text in own.values.items():
         is_same = text == f"${{{name}}}" or name in service_names.PYTHON_FLAGS or (name == "PORT" and port)
         if is_same or service_names.is_of_unit(name, port) or name in OF_PLATFORM or not name.isidentifier():
@@ -120,15 +120,15 @@ def _check(one: Container, own: Addresses, around: Surroundings) -> None:
     for name, value in own.values.items():
         left += links.in_variable(name, re.sub(r"\$\{[\w:]+\}", "", value), around.found)
         host = HOST.search(f"//{value}" if name.upper().endswith("_HOST") else value)
-        if host and host[1] != "localhost" and not links.named(host[1], around.found):
+        is_not_in_dns = host and host[1] != "localhost" and not links.named(host[1], around.found)
+        if is_not_in_dns or (PUBLIC.search(name) and LOCAL.fullmatch(value)):
             unknown.append(name)
-        unknown += [name] if PUBLIC.search(name) and LOCAL.fullmatch(value) else []
     if unknown:
         one.todo(f"only the old server knew the hosts in {', '.join(unknown)}: write their new addresses")
     for server in dict.fromkeys(link.server for link in left if link.server is not one):
         places = ", ".join(dict.fromkeys(link.where for link in left if link.server is server))
         step = instead(server)
-        for called in (it for it in around.services if it.members[0] is server and it.port):
+        for called in (it for it in around.services if it.main is server and it.port):
             own.calls.append(called.name)
             old, new = called.entry.keys["container_port"], called.entry.keys["port"]
             step = f"only HTTP reaches it, and only its port {old}, which is now 127.0.0.2:{new}"

@@ -17,8 +17,9 @@ from tandem_cli.scaffold import catalog
 from tandem_cli.scaffold.compose import leftovers, moving, reading
 from tandem_cli.scaffold.compose.entries import translate
 from tandem_cli.scaffold.compose.services import Service
-from tandem_cli.scaffold.compose.syntax import ComposeError, printable
-from tandem_cli.scaffold.signs import Remark
+from tandem_cli.scaffold.compose.syntax import ComposeError
+from tandem_cli.scaffold.inventory import create_files
+from tandem_cli.scaffold.signs import Remark, printable
 
 # What Compose did not limit.
 LIMITS = (
@@ -51,7 +52,7 @@ class Import:
         """Read and translate the files, for a catalog with these entries and this public name. Changes nothing."""
         try:
             self.project = reading.read(self.named, self.profiles, os.environ)
-            made = translate(self.project, known, self.folder, public, self.hostname)
+            made = translate(self.project, catalog.Platform(self.folder, public, known), self.hostname)
             self.services, self.remarks = made.services, leftovers.remarks(self.project, made.found)
         except ComposeError as error:
             raise click.ClickException(f"{printable(str(error))}\nNothing was changed.") from None
@@ -65,7 +66,7 @@ class Import:
         found: dict[str, str] = {}
         for one in self.remarks:
             if one.is_todo and owners.get("".join(one.place), self.services[0]) is service:
-                about = () if one.place == (service.members[0].name,) else one.place
+                about = () if one.place == (service.main.name,) else one.place
                 found.setdefault(one.text, printable(": ".join((*about, one.text))))
         return list(found.values())
 
@@ -73,12 +74,8 @@ class Import:
         """Return the YAML of each service that a catalog with these entries lacks, and write its files."""
         self.read(known, ANY_NAME if public == catalog.ANY_NAME else public)
         for service in (one for one in self.services if one.name not in known):
-            for name, text in service.storage.texts.items():
-                if not (file := self.folder / name).exists():
-                    file.parent.mkdir(parents=True, exist_ok=True)
-                    file.write_text(text, encoding="utf-8")
-                    file.chmod(0o755 if text.startswith("#!") else 0o644)
-            unknown = [f"write the public name for {ANY_NAME}"] * (ANY_NAME in str(service.entries))
+            create_files(self.folder, service.storage.texts)
+            unknown = [f"write the public name for {ANY_NAME}"] if ANY_NAME in str(service.entries) else []
             yield catalog.entries_text(service.entries, [*self.todos(service), *unknown])
 
     def store_secrets(self, options: dict[str, Any]) -> int:
@@ -110,10 +107,7 @@ class Import:
         text = moving.script(self.services, self.project.files, self.profiles, file)
         if self.project.template:
             click.echo(TEMPLATE)
-        elif text and not file.exists():
-            file.write_text(text, encoding="utf-8")
-            file.chmod(0o755)
-        elif text and file.read_bytes() != text.encode():
+        elif text and not create_files(self.folder, {file.name: text}) and file.read_bytes() != text.encode():
             click.echo(f"Kept {file}, which differs. To write it again, remove it first.")
 
     def report(self) -> str:

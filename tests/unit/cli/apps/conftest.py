@@ -59,7 +59,7 @@ class Result:
 
 def result_of(path, folder, known=None, hostname=""):
     app = read_application(path, platform=folder)
-    text = writing.new_entry(app, known or {}, folder, "shop.example.org", hostname)
+    text = writing.new_entry(app, catalog.Platform(folder, "shop.example.org", known or {}), hostname)
     entries = catalog.read(catalog.add("services:\n", text.replace("!unsafe ", "")))
     files = {writing.filled(name, {SERVICE: app.name}): one for name, one in app.files.items()}
     return Result(text, entries, "\n".join(one.text for one in app.remarks if not one.is_todo), files)

@@ -50,6 +50,11 @@ def test_a_procfile(read, line_end):
             "sh -c sh setup.sh && exec gunicorn app:app --bind 127.0.0.1:${PORT}",
             (),
         ),
+        (
+            "gunicorn app:app -b 0.0.0.0:80 --proxy-allow-from 10.0.0.0/8",
+            "gunicorn app:app -b 127.0.0.1:${PORT} --proxy-allow-from 10.0.0.0/8",
+            (),
+        ),
         ("bash plain.sh", "", ()),
         ("flask run", "", ()),
         ("make run", "", ("make run",)),
@@ -86,6 +91,23 @@ def test_the_files_of_dokku(read):
     found.asks("cron.1.command, cron.1.schedule", "Aptfile is not translated: nginx", "its example has API")
     assert "COLOR: !unsafe" in found.text
     assert found.entries["my-shop-cron"]["schedule"] == "*-*-* 03:00:00"
+
+
+def test_an_upgrade_of_pip_is_no_migration(read):
+    build = {"buildCommand": "pip install --upgrade pip && pip install -r requirements.txt"}
+    read(PYTHON, {"render.yaml": json.dumps({"services": [build]})}).has(database=None, build=None).asks()
+
+
+def test_a_site_does_not_hide_a_server_in_its_procfile(read):
+    read({"index.html": "", "Procfile": "web: python3 -m http.server $PORT"}).has(static=True).asks()
+    read({"Procfile": "web: ./server"}).asks("Procfile is not translated: web")
+
+
+@pytest.mark.parametrize(
+    ("route", "health"), [("/healthz", "/healthz"), ("/health/ready", None), ("/a", "tcp")]
+)
+def test_a_page_for_health_checks(read, route, health):
+    read(NODE, {"a.js": f"app.get('{route}', answer)"}).has(health=health)
 
 
 def test_of_two_platforms_the_first_counts(read):

@@ -156,8 +156,10 @@ def test_channels_run_with_their_asgi_application(django, packages, begin):
 
 def test_a_second_service_needs_a_name_of_its_own(django, tmp_path):
     django()
-    others = {"first": {"port": 5230, "routes": ["/"], "static_files": {"/assets/": "x"}}}
-    found = result_of(tmp_path / "My Shop", tmp_path, others).asks("its links must", "the paths of its files")
+    others = {"first": result_of(tmp_path / "My Shop", tmp_path).keys | {"port": 5230}}
+    found = result_of(tmp_path / "My Shop", tmp_path, others).asks(
+        "its links must", "static_files: {/assets/"
+    )
     found.has(port=5300, routes=["/my-shop/"], strip_prefix=True, static_files=None)
     found = result_of(tmp_path / "My Shop", tmp_path, others, "wiki.example.org").asks()
     found.has(hostnames=["wiki.example.org"], routes=["/"], static_files={"/assets/": "static_root"})

@@ -2,9 +2,9 @@
 
 import pytest
 
-from tandem_cli.scaffold.application import label
 from tandem_cli.scaffold.apps.project import NotReady
 from tandem_cli.scaffold.apps.reading import read_application
+from tandem_cli.scaffold.catalog import label
 from tests.support.projects import write
 from tests.unit.cli.apps.conftest import FLASK, locked, npm
 
@@ -26,7 +26,11 @@ GO = {"go.mod": "module example.org/shop/v2\n"}
         ({"index.php": "", "index.html": ""}, "PHP"),
         ({"pom.xml": "", "Procfile": "web: java -jar a.jar"}, "Java.*mvn package"),
         ({"Shop.csproj": "<TargetFramework>net8.0<"}, r"(?s)aspnet:8.0.*Shop.dll"),
-        ({"mix.exs": "", "lib/shop_web.ex": ""}, "phx.gen.release"),
+        ({"mix.exs": "", "lib/shop_web.ex": ""}, "mix deps.get && mix phx.gen.release"),
+        ({"mix.exs": ""}, "local.rebar --force"),
+        ({"Gemfile": "ruby '3.1.2'"}, r'(?s)FROM ruby:3.1.2\n.*"puma"'),
+        ({"Gemfile": "ruby file: '.ruby-version'", ".ruby-version": "ruby-3.3.6"}, r"FROM ruby:3.3.6\n"),
+        ({"build.gradle.kts": ""}, "without -plain"),
         ({"Cargo.toml": ""}, "cargo build"),
         ({"_config.yml": "", "index.html": "", "Gemfile": ""}, "jekyll build"),
         (
@@ -94,6 +98,17 @@ def test_any_dockerfile(read):
     found.has(container_port=80, writable=["/etc/nginx/conf.d", "/var/cache/nginx"]).asks()
     found.has(volumes=["/srv/my-shop/data:/data:rw,backup"])
     read({"Dockerfile": "FROM a"}).asks("no EXPOSE")
+    read({"Dockerfile": "FROM a\nENV SUPPORT=off"}).asks("no EXPOSE")
+    read({"Dockerfile": "FROM php:8-fpm\nEXPOSE 9000"}).asks("php-fpm speaks no HTTP")
+
+
+def test_volumes_with_one_name_get_folders_of_their_own(read):
+    volumes = read({"Dockerfile": "FROM a\nEXPOSE 80\nVOLUME /a/b /a-b /a_b"}).keys["volumes"]
+    assert len({volume.partition(":")[0] for volume in volumes}) == 3
+
+
+def test_the_folder_of_a_site_is_named_if_an_image_is_taken(read):
+    read({"Dockerfile": "FROM a\nEXPOSE 80", "Staticfile": "root: pages"}).asks("Staticfile")
 
 
 def test_the_command_of_an_image_wins_over_that_for_a_buildpack(read):
@@ -127,6 +142,11 @@ def test_a_program_in_go_after_its_build(read):
     }
     found = read(GO, source, {"shop": "\x7fELF"}).has(app="../My Shop/shop", command=["shop"]).asks()
     found.has(database={"local_port": True, "tls": False, "as_owner": True})
+
+
+def test_only_gin_reads_the_port_when_it_runs(read):
+    read(GO, {"main.go": "command.Run()", "shop": "\x7fELF"}).asks("$PORT")
+    read({"go.mod": "module shop\nrequire github.com/gin-gonic/gin v1.10.0"}).asks()
 
 
 def test_a_jar(read):
