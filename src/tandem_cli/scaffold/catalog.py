@@ -20,6 +20,7 @@ Services = Mapping[str, Mapping[str, Any]]
 FIRST_PORT = 5000
 PORT_STEP = 100  # more than a service can have instances
 LONGEST_PART = 26  # characters of a name
+RESERVED_SECRET = re.compile(r"(broker|database|redis|valkey)_password|bucket_secret_key|internal_token.*")
 INDENT = "  "
 ANY_NAME = "{{ platform_public_names[0] }}"
 
@@ -86,6 +87,12 @@ def part_name(service: str, end: str, taken: Collection[str]) -> str:
     """Return a free name for a part of a service."""
     ends = [label(end, "part", LONGEST_PART - len(service) - 1), *range(2, len(taken) + 3)]
     return next(f"{service}-{one}" for one in ends if f"{service}-{one}" not in taken)
+
+
+def secret_name(wanted: str) -> str:
+    """Return a name that a service can give to a secret."""
+    name = re.sub(r"[^a-z0-9]+", "_", wanted.lower()).strip("_")
+    return name if name[:1].isalpha() and not RESERVED_SECRET.fullmatch(name) else f"own_{name}"
 
 
 def free_port(services: Services) -> int:

@@ -218,6 +218,15 @@ def test_text_of_the_file_can_not_control_the_terminal(run, project, tmp_path):
         )
 
 
+@pytest.mark.parametrize(
+    ("file", "is_data"), [("a/b.py", False), ("node_modules/a/b.js", True), ("a.png", True)]
+)
+def test_a_mount_with_source_code_is_no_volume(tmp_path, file, is_data):
+    services = {"web": {"build": ".", "volumes": ["./inner:/app/inner"]}}
+    result = translated(write(tmp_path, services, {"Dockerfile": "FROM a", f"inner/{file}": ""}))
+    assert ("volumes" in result.entries["web"]) == is_data
+
+
 def test_a_read_only_volume_is_named_and_not_imported(project):
     (project / "compose.yaml").write_text("services: {web: {image: a, volumes: ['maps:/maps:ro', 'up:/up']}}")
     made = Import([project], [], project, "")

@@ -14,12 +14,15 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.projects.texts imp
 from tandem_cli.scaffold.apps.application import Application
 from tandem_cli.scaffold.apps.project import NotLocked, NotReady, Project, read_package, section
 
-DEBIAN = int(asked_versions.NODES[0])
+DEBIAN, OLDEST = int(asked_versions.NODES[0]), min(map(int, asked_versions.NODES))
 
 
 def version(project: Project) -> tuple[int, str]:
     """Return the major version of Node.js for a project, and where it comes from."""
     asked = asked_versions.node(reader(project.folder))
+    if asked and int(asked.version) < OLDEST:
+        project.signs.todo(f"{asked.where} names Node.js {asked.version}: check that it runs with {OLDEST}")
+        return OLDEST, "the oldest one that Tandem has"
     if asked and asked.where != "package.json":
         return int(asked.version), asked.where
     lock = read_text(project.root / "pnpm-lock.yaml")

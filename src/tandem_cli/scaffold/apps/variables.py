@@ -9,6 +9,7 @@ from ansible_collections.tandem.platform.plugins.plugin_utils.model.catalog impo
 
 from tandem_cli.scaffold.apps.application import PUBLIC_NAME, Application
 from tandem_cli.scaffold.apps.reads import COMPUTED, Read
+from tandem_cli.scaffold.catalog import secret_name
 
 # Variables that the platform, systemd or a bundler sets.
 PROVIDED = (
@@ -84,7 +85,8 @@ def give(app: Application, variable: Variable, value: str = "") -> None:
 
 def secret(name: str) -> str:
     """Return the reference to a generated secret for a variable."""
-    return f"${{secret:{re.sub(r'^(app|django|flask)_(?=secret_key)', '', name.lower())}}}"
+    short = re.sub("^(APP|DJANGO|FLASK)_(?=SECRET_KEY)", "", name)
+    return f"${{secret:{secret_name(short)}}}"
 
 
 def add_declared(app: Application) -> None:

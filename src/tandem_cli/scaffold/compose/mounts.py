@@ -27,7 +27,8 @@ SOURCES = {
     "writable": "in memory, and emptied at each start",
     "files": "its mounted files: read-only, and all services of a host can read them",
 }
-CODE = re.compile(r"\.([cm]?js|[jt]sx|ts|prisma|py)$")
+# The path of a source file, outside of the folders that tools create.
+CODE = re.compile(r"(?!(.*/)?(\.|(build|dist|node_modules|venv)/)).*\.([cm]?js|[jt]sx|ts|prisma|py)")
 DATA = re.compile(r"\.(db|sqlite3?)$")
 PRIVATE = re.compile(r"\.(env|key|p12|pem|pfx)$|(^|/)id_[a-z0-9]+$")
 
@@ -101,7 +102,8 @@ def _is_code(mount: Mount, context: Path) -> bool:
     source, context = mount.source.resolve(), context.resolve()
     if source == context or not source.is_relative_to(context):
         return context.is_relative_to(source)
-    return source.name == "src" or any(CODE.search(file.name) for file in source.rglob("*"))
+    paths = (file.relative_to(source).as_posix() for file in source.rglob("*"))
+    return source.name == "src" or any(map(CODE.fullmatch, paths))
 
 
 def _is_left_out(one: Container, target: str, mount: Mount, code: list[str]) -> bool:

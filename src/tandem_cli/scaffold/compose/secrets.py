@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from tandem_cli.runner.secret_files import value_of
+from tandem_cli.scaffold.catalog import secret_name
 from tandem_cli.scaffold.compose.containers import Container
 from tandem_cli.scaffold.compose.reading import Project
 from tandem_cli.scaffold.compose.syntax import ITEM
@@ -22,7 +23,6 @@ IN_VALUE = re.compile(
     r"|\$\{(secret|database):"  # the catalog could not have this as text
 )
 NO_SECRET = re.compile(r"(?i)true|false|yes|no|[01]|/run/secrets/.*|")
-RESERVED = re.compile(r"(broker|database|redis|valkey)_password|bucket_secret_key|internal_token.*")
 
 
 def is_secret(name: str, value: str) -> bool:
@@ -38,8 +38,7 @@ class Secrets:
 
     def add(self, wanted: str, value: str | None) -> str:
         """Add a secret, and return its name, which no other value has."""
-        name = re.sub(r"[^a-z0-9]+", "_", wanted.lower()).strip("_")
-        name = name if name[:1].isalpha() and not RESERVED.fullmatch(name) else f"own_{name}"
+        name = secret_name(wanted)
         while self.values.setdefault(name, value) != value:
             name += "_2"
         return name

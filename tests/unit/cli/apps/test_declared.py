@@ -93,6 +93,11 @@ def test_the_files_of_dokku(read):
     assert found.entries["my-shop-cron"]["schedule"] == "*-*-* 03:00:00"
 
 
+def test_a_generated_secret_gets_no_name_of_the_platform(read):
+    about = {"env": {"REDIS_PASSWORD": {"generator": "secret"}}}
+    read(NODE, {"app.json": json.dumps(about)}).has(secrets=["own_redis_password"])
+
+
 def test_an_upgrade_of_pip_is_no_migration(read):
     build = {"buildCommand": "pip install --upgrade pip && pip install -r requirements.txt"}
     read(PYTHON, {"render.yaml": json.dumps({"services": [build]})}).has(database=None, build=None).asks()

@@ -170,6 +170,7 @@ def test_the_version_fits_the_lock(read):
     read(npm(), APP, {"package-lock.json": json.dumps({"packages": packages})}).has(node=24)
     read({"mise.toml": "[tools]\nnode = '26'"}).has(node=26)
     read({".nvmrc": "22"}).has(node=22)
+    read({".nvmrc": "14"}).has(node=18).asks("Node.js 14")
 
 
 def test_the_build_of_heroku(read):
