@@ -51,7 +51,7 @@ def entries(store):
             "routes": ["/app/"],
             "strip_prefix": True,
             "database": {"pool": 2, "local_port": True, "migrate": ["notes-migrate"]},
-            "networks": {"app-net": None},  # as in Compose
+            "networks": ["app-net"],
         },
         "tasks": {
             "app": str(APPS / "tasks"),
