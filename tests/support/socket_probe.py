@@ -65,7 +65,8 @@ def _option(s: Sockets) -> int:
 
 
 def _mptcp(s: Sockets) -> str:
-    protocol = MPTCP if Path("/proc/sys/net/mptcp/enabled").exists() else 0
+    switch = Path("/proc/sys/net/mptcp/enabled")
+    protocol = MPTCP if switch.exists() and int(switch.read_text()) else 0  # Go falls back to TCP, too
     s.listen("::", CONTAINER, 0, protocol=protocol)
     return s.reach("127.0.0.1", ["", HOST])
 

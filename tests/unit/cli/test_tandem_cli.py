@@ -239,7 +239,8 @@ def hooked(run, monkeypatch):
 
 def test_a_hook_learns_how_a_deployment_ended(hooked, tmp_path, monkeypatch):
     monkeypatch.setattr(Playbook, "code", 2)
-    monkeypatch.delenv("TANDEM_LAB_OBSERVABILITY", raising=False)
+    for name in ("TANDEM_LAB_OBSERVABILITY", "TANDEM_SUITE"):
+        monkeypatch.delenv(name, raising=False)
     write_hook(tmp_path, "after-deploy", "env | grep ^TANDEM_ > seen")
     assert hooked("deploy", "orders", "users").exit_code == 2
     seen = dict(line.split("=", 1) for line in (tmp_path / "seen").read_text().splitlines())
