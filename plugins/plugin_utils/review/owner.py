@@ -26,7 +26,7 @@ def check(host: str, answer: Mapping[str, Any], store: Store, names: Mapping[str
     comparison.check_platform(seen, own.platform if own else None)
     if store.place(first_format.AUTHORITY).exists():
         first_format.check(store, seen)
-    if own is None and (key := _other(newest([answer["deployed"]]), names, folder)):
+    if own is None and (key := _other(newest([answer.get("deployed", {})]), names, folder)):
         raise SecretError(
             f"{host} belongs to another platform, {comparison.deployment(seen)}: its {key} is not that of this "
             f"inventory. {comparison.UNCHANGED} correct its ansible_host. If it is this platform: tandem secrets join"
